@@ -67,7 +67,7 @@ final class PeerExchange implements WorkerExchange {
   private WorkerMessage.@Nullable LiveWorkers liveWorkers;
   private WorkerMessage.@Nullable ParametersWanted wanted;
   private @Nullable Lease resumed;
-  private WorkerMessage.@Nullable Assign deal;
+  private WorkerMessage.@Nullable Assign assignment;
   private @Nullable CoordinatedPeer peer;
 
   PeerExchange(
@@ -188,7 +188,7 @@ final class PeerExchange implements WorkerExchange {
 
   private void onAssign(WorkerMessage.Assign m) {
     if (m.incarnation() == slot.incarnation()) {
-      deal = m;
+      assignment = m;
       if (peer != null) {
         peer.assign(m.rounds(), m.reminder(), effects);
       }
@@ -236,8 +236,8 @@ final class PeerExchange implements WorkerExchange {
                 a.stepsBefore(),
                 a.longestStep(),
                 new ToLedger(a.slot()));
-    if (deal != null) {
-      onAssign(deal);
+    if (assignment != null) {
+      onAssign(assignment);
     }
     onEvent(new Event.Started(view(n), clock.getAsDouble()));
   }
@@ -387,7 +387,7 @@ final class PeerExchange implements WorkerExchange {
       resumed = null;
     }
     wanted = null;
-    deal = null;
+    assignment = null;
   }
 
   @Override

@@ -27,7 +27,6 @@ public final class SampleLedger {
   private final int batch;
   private final List<SampleQueue> queues;
   private final List<Dealing> dealings;
-  private long taken;
 
   /**
    * @param choice the way of dealing
@@ -58,11 +57,6 @@ public final class SampleLedger {
   /** The samples of a whole step. */
   public int batch() {
     return batch;
-  }
-
-  /** The number of samples that are done, skipped, or with a worker. */
-  public long taken() {
-    return taken;
   }
 
   /** Whether a sample's place in the data is also its place in the run. */
@@ -103,9 +97,7 @@ public final class SampleLedger {
 
   /** Takes consecutive samples for that work, or for less; null if the shard has none left. */
   public @Nullable Samples take(int worker, int shard, Work work, Choice choice) {
-    Samples samples = dealings.get(shard).take(worker, work, inShard(shard, choice));
-    taken += samples == null ? 0 : samples.count();
-    return samples;
+    return dealings.get(shard).take(worker, work, inShard(shard, choice));
   }
 
   /**
@@ -115,7 +107,6 @@ public final class SampleLedger {
    */
   public void giveBack(int shard, Samples samples, boolean spoiled) {
     queues.get(shard).giveBack(samples, spoiled);
-    taken -= samples.count();
   }
 
   /**
@@ -125,9 +116,7 @@ public final class SampleLedger {
    * @return the number of samples that will thus be trained twice
    */
   public long completeBatch(int shard) {
-    long again = queues.get(shard).completeBatch();
-    taken -= again;
-    return again;
+    return queues.get(shard).completeBatch();
   }
 
   /**
@@ -136,9 +125,7 @@ public final class SampleLedger {
    * @return the number of samples that earlier loops have left over, which nobody gets any more
    */
   public long open(Loop loop) {
-    long skipped = dealings.getFirst() instanceof LoopSamples loops ? loops.open(loop) : 0;
-    taken += skipped;
-    return skipped;
+    return dealings.getFirst() instanceof LoopSamples loops ? loops.open(loop) : 0;
   }
 
   /** The present loop of the scripts. */
@@ -166,9 +153,8 @@ public final class SampleLedger {
     return all.returned();
   }
 
-  /** Begins anew with so many samples {@link #taken}, and these {@link #missing} among them. */
+  /** Begins anew with so many samples done or held, and these {@link #missing} among them. */
   public void restore(long count, List<Range> missing) {
-    taken = count;
     long handedOut = count + missing.stream().mapToLong(Range::count).sum();
     long end = Math.ceilDiv(handedOut, batch);
     for (int shard = 0; shard < shards(); shard++) {
@@ -189,7 +175,6 @@ public final class SampleLedger {
 
   /** Goes on exactly as the ledger with that state would. */
   public void restoreExactly(State saved) {
-    taken = saved.fresh() - saved.returned().stream().mapToLong(Range::count).sum();
     queues.getFirst().restore(saved.fresh());
     saved.returned().forEach(range -> queues.getFirst().giveBack(range, true));
     dealings.getFirst().restore(saved.places());

@@ -70,7 +70,6 @@ public final class PeerLedger {
   private final Set<PeerId> lost = new TreeSet<>();
 
   private long rounds;
-
   private long tokens;
   private PeerProgress inMean;
 
@@ -112,7 +111,6 @@ public final class PeerLedger {
 
   private void restore() {
     rounds = inMean.rounds();
-
     tokens = inMean.tokens();
     meanwhile = null;
     members.clear();

@@ -12,9 +12,4 @@ public record LinkPlan(double bits, double seconds, boolean overlaps) {
   public double stall() {
     return overlaps ? 0 : seconds;
   }
-
-  /** The seconds that a round's steps must last to hide an exchange. */
-  public double hidden() {
-    return overlaps ? seconds : 0;
-  }
 }
