@@ -179,7 +179,6 @@ final class PeerDriver {
       return false;
     }
     notes.round(PeerId.worker(m.slot()), m.receipt());
-
     return true;
   }
 

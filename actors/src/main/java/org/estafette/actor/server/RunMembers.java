@@ -115,7 +115,6 @@ final class RunMembers {
     boolean ownData = m.facts().ownData();
     model.admit(worker.id(), ownData, m.facts().dividesSteps());
     reviewExtraSteps();
-
     answers.ifPresent(a -> a.joined(worker, ownData));
     scripts.welcome(worker);
     model.welcome(worker);

@@ -31,7 +31,6 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   final int batch;
 
   private final BatchSize batchSize;
-
   private final Set<KnownWorker> holders = new LinkedHashSet<>();
   private long[] shardProgress;
 

@@ -29,11 +29,9 @@ public final class WorkGaps {
 
   private final Set<PeerId> contributors = new HashSet<>();
   private final Set<Integer> shards = new HashSet<>();
-
   private final List<List<PeerId>> awaited = new ArrayList<>();
   private Lasting before = Lasting.NONE;
   private PeerProgress mean = PeerProgress.NONE;
-
   private int absentNodes;
   private OptionalLong savedSteps = OptionalLong.empty();
 

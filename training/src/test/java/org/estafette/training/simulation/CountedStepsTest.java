@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Each step that a run counts is in the model once, or is assigned again. Every step marks a block
@@ -107,10 +108,17 @@ final class CountedStepsTest {
     FAILOVER,
     INTERRUPT,
     /** All workers but one die at once, as when their machine does. */
-    KILLS
+    KILLS,
+    /** A round in the middle gives NaN. */
+    DIVERGENCE
   }
 
   @TempDir Path dir;
+
+  /** How often the step in the middle gives NaN. */
+  private int divergences;
+
+  private RunMonitor monitor;
 
   private final int[] trained = new int[STEPS];
   private final List<Metric> metrics = new ArrayList<>();
@@ -159,7 +167,7 @@ final class CountedStepsTest {
                   + who
                   + ", downtime = 10 }";
           case FAILOVER -> "{ kind = kill, who = server, at = " + at + ", downtime = 3 }";
-          case NONE, LEAVE, INTERRUPT -> "";
+          case NONE, LEAVE, INTERRUPT, DIVERGENCE -> "";
         };
     try (RunParts parts =
         open(
@@ -173,6 +181,7 @@ final class CountedStepsTest {
                 + " "
                 + road.settings,
             fault)) {
+      divergences = trouble == Trouble.DIVERGENCE ? 1 : 0;
       ServerState saved = null;
       if (trouble == Trouble.INTERRUPT) {
         try (SimulatedRun first = start(parts, null)) {
@@ -221,12 +230,26 @@ final class CountedStepsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"strategy=gossip", "strategy=relay guard.quarantine-after=0"})
+  void aBatchThatAlwaysGivesNanShouldEndARunOfPeers(String strategy) throws IOException {
+    divergences = Integer.MAX_VALUE;
+    try (RunParts parts = open(COMMON + PEERS + "workers.count=3 " + strategy, "");
+        SimulatedRun run = start(parts, null)) {
+      run.run(() -> run.now() > 20_000 || !monitor.divergenceReason().isEmpty(), _ -> {});
+
+      assertThat(run.finished()).isFalse();
+      assertThat(monitor.divergenceReason()).isNotEmpty();
+    }
+  }
+
   private SimulatedRun start(RunParts parts, @Nullable ServerState resume) {
+    monitor = new RunMonitor(parts.config().tokens(), metrics::add);
     Layout layout = parts.model().layout();
     SimulatedRun run =
         new SimulatedRun(
             parts,
-            new RunMonitor(parts.config().tokens(), metrics::add),
+            monitor,
             null,
             HistoryListener.NONE,
             resume,
@@ -322,6 +345,9 @@ final class CountedStepsTest {
       for (int step = first; step < first + shards * steps; step += shards) {
         for (int i = 0; i < Blocks.SIZE; i++) {
           into.set(blocks[step] + i, MARK);
+        }
+        if (step == STEPS / 2 && trained[step] <= divergences) {
+          into.set(0, Double.NaN);
         }
       }
     }
