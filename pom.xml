@@ -28,6 +28,7 @@
     <module>extensions/stages</module>
     <module>extensions/paths</module>
     <module>extensions/core-models</module>
+    <module>extensions/regions</module>
     <module>extensions/privacy</module>
     <module>extensions/tables-images</module>
     <module>library</module>
@@ -242,6 +243,11 @@
       <dependency>
         <groupId>org.estafette</groupId>
         <artifactId>estafette-core-models</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-regions</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

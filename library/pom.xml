@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>org.estafette</groupId>
+      <artifactId>estafette-regions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
       <artifactId>estafette-privacy</artifactId>
     </dependency>
     <dependency>

@@ -18,8 +18,8 @@ import org.estafette.algorithm.server.ScheduleState;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.ServingWorker;
 import org.estafette.algorithm.server.WorkerRecord;
-import org.estafette.algorithm.server.region.RegionServer;
 import org.estafette.fault.FaultEvent;
 import org.estafette.history.HistoryListener;
 import org.estafette.memory.FlatVector;
@@ -160,7 +160,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
 
   private boolean serves(SimulatedNode<ServerWorker> node) {
     return node == serverNode
-        || node.setup != null && node.setup.participant() instanceof RegionServer;
+        || node.setup != null && node.setup.participant() instanceof ServingWorker;
   }
 
   /** The servers of regions learn of deaths together with the server above them. */

@@ -20,7 +20,7 @@ enum MavenModule {
   CUDA(List.of("device.cuda"), NATIVE),
   STAGES(
       List.of(
-          "algorithm.stage.chain",
+          "algorithm.stage",
           "simulation.chain",
           "training.feature.stages.parts",
           "actor.stage",
@@ -32,6 +32,13 @@ enum MavenModule {
       ACTORS),
   CORE_MODELS(
       List.of("algorithm.train.core", "training.feature.core", "extension.cores"), TRAINING),
+  REGIONS(
+      List.of(
+          "algorithm.server.region",
+          "training.feature.regions",
+          "actor.region",
+          "extension.regions"),
+      ACTORS),
   PRIVACY(
       List.of("algorithm.privacy.masks", "algorithm.server.partial", "extension.privacy"),
       TRAINING),
@@ -51,7 +58,7 @@ enum MavenModule {
           "methods.transform",
           "extension.tables"),
       CLI),
-  LIBRARY(List.of(), ACTORS, TABLES_IMAGES, CUDA, STAGES, PATHS, CORE_MODELS, PRIVACY),
+  LIBRARY(List.of(), ACTORS, TABLES_IMAGES, CUDA, STAGES, PATHS, CORE_MODELS, REGIONS, PRIVACY),
   LAB(List.of("lab"), CLI, METHODS, LIBRARY),
   BENCH(List.of("bench"), LAB),
   SYSTEM_TESTS(List.of(), LAB);

@@ -149,9 +149,10 @@ final class Rules {
           "protocol",
           "control",
           "host",
-          "module",
           "worker",
           "server",
+          "module",
+          "region",
           "stage",
           "gateway",
           "chaos",
@@ -177,12 +178,7 @@ final class Rules {
 
   /** The sections of features, and the packages that hold each feature. */
   private static final Map<String, List<String>> FEATURES =
-      new TreeMap<>(
-          Map.of(
-              "stages", List.of("feature.stages.parts", "stage"),
-              "paths", List.of("feature.paths"),
-              "regions", List.of("feature.regions"),
-              "privacy", List.of("feature.privacy", "migration.folder")));
+      new TreeMap<>(Map.of("privacy", List.of("feature.privacy", "migration.folder")));
 
   static final String BEHIND_PLATFORM = "only the platform knows the operating system";
 

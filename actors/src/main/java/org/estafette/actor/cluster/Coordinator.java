@@ -7,10 +7,10 @@ import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.estafette.actor.chaos.ProcessKiller;
@@ -22,7 +22,6 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.worker.RegionSetup;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerListener;
 import org.estafette.actor.worker.WorkerSetup;
@@ -32,11 +31,11 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.PortPlan;
-import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.memory.LocalStages;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.RunView;
+import org.estafette.training.run.RunExtension;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
 import org.estafette.training.transport.TensorPort;
@@ -62,7 +61,9 @@ public final class Coordinator extends Role implements AutoCloseable {
   // Used by the guardian's thread only.
   private int endedWorkers;
   private boolean anyFailed;
-  private final Set<ActorRef<?>> regionServers = new HashSet<>();
+
+  /** What each watched actor is that serves workers. */
+  private final Map<ActorRef<?>, String> helpers = new HashMap<>();
 
   /**
    * What to run.
@@ -142,7 +143,7 @@ public final class Coordinator extends Role implements AutoCloseable {
               + " because each worker must know all others; a simulated run may have more)");
     }
     if (plan.localWorkers() > 0) {
-      RegionPlacement.checkLocal(config);
+      Extensions.all(RunExtension.class).forEach(extension -> extension.checkLocal(config));
     }
     PortPlan port =
         plan.parts().exchange().port(plan.localWorkers(), plan.localWorkers() + plan.moreWorkers());
@@ -198,7 +199,8 @@ public final class Coordinator extends Role implements AutoCloseable {
     for (int i = 0; i < plan.wholeWorkers(); i++) {
       WorkerSpawner.spawn(
           guardian,
-          new WorkerSetup(
+          NodeExtension.placed(
+              new WorkerSetup(
                   "local-" + i,
                   i,
                   plan.run(),
@@ -206,26 +208,23 @@ public final class Coordinator extends Role implements AutoCloseable {
                   server.port,
                   threads,
                   facts,
-                  WorkerListener.NONE)
-              .in(RegionPlacement.ofLocal(plan.parts().config(), i)));
+                  WorkerListener.NONE),
+              true));
     }
-    if (plan.localWorkers() > 0) {
-      for (String region : RegionPlacement.local(plan.parts().config())) {
-        RegionSetup setup =
-            RegionSetup.of("local", region, plan.run(), plan.parts(), server.port, facts, _ -> {});
-        var actor = WorkerSpawner.start(guardian, setup);
-        regionServers.add(actor);
-        guardian.watch(actor);
-      }
-    }
+
     if (plan.localWorkers() > 0) {
 
       NodeExtension.Local local =
           new NodeExtension.Local(
               guardian,
+              plan.run(),
               plan.parts(),
               server.port,
               facts,
+              (actor, what) -> {
+                helpers.put(actor, what);
+                guardian.watch(actor);
+              },
               why -> stop(new RunEnd.Other(why)),
               onRelease::add);
       try {
@@ -244,9 +243,9 @@ public final class Coordinator extends Role implements AutoCloseable {
     if (stopping) {
       return; // A script that ends at the same signal has not finished the run.
     }
-    if (regionServers.contains(worker.getRef())) {
+    if (helpers.containsKey(worker.getRef())) {
       if (worker instanceof ChildFailed failed) {
-        stop(new RunEnd.Other("the server of a region has failed: " + failed.cause()));
+        stop(new RunEnd.Other(helpers.get(worker.getRef()) + " has failed: " + failed.cause()));
       }
       return;
     }

@@ -24,7 +24,6 @@ import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.Engine;
-import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.feed.DataExtension;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.RunData;
@@ -46,6 +45,7 @@ import org.estafette.training.process.Processes;
 import org.estafette.training.python.EnginePython;
 import org.estafette.training.run.FittedInputs;
 import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunExtension;
 import org.estafette.training.run.RunInputs;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ final class JoinedParts {
   static NodeWork work(
       RunDescription run, WorkerRole.Plan plan, FileSource source, boolean ownDriver) {
     RunConfig config = config(run, plan, plan.notices());
-    RegionPlacement.checkNode(config);
+    Extensions.all(RunExtension.class).forEach(extension -> extension.checkNode(config));
 
     if (!plan.offer().modules() && hasProgram(run, plan)) {
       // Before anything is fetched. As a stage, the node would never start its program.
@@ -74,8 +74,8 @@ final class JoinedParts {
     if (needed.isPresent()) {
       return needed.get();
     }
-    if (plan.offer().modules() || EngineKind.of(config) == EngineKind.CHAIN) {
-      throw Extensions.missing(plan.offer().modules() ? "--modules" : "--stages");
+    if (plan.offer().modules()) {
+      throw Extensions.missing("--modules");
     }
     try {
       return new NodeWorkers(open(run, plan, source, ownDriver), run.nodesValidate());
@@ -97,7 +97,7 @@ final class JoinedParts {
   static void checkGuest(RunDescription run, WorkerRole.Plan plan) {
     RunConfig config = config(run, plan, _ -> {});
     Planner.plan(config, Facts.of(Circumstance.GUEST, Circumstance.OPEN_LENGTH));
-    RegionPlacement.checkNode(config);
+    Extensions.all(RunExtension.class).forEach(extension -> extension.checkNode(config));
   }
 
   /**

@@ -1,8 +1,9 @@
 package org.estafette.actor.cluster;
 
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
+import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.section.GatewaySection;
 import org.estafette.training.plan.EngineKind;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +37,10 @@ final class MemberLimit {
     this.applies =
         !config.withoutServer()
             && config.network().gateway().direct() != GatewaySection.Direct.ALWAYS
-            && EngineKind.of(config) != EngineKind.CHAIN
-            && Stream.of("regions.names", "paths.servers").allMatch(config::hasDefault);
+            && !EngineKind.of(config).dividesModel()
+            && Extensions.all(SectionProvider.class).stream()
+                .flatMap(extension -> extension.aboutMachines().stream())
+                .allMatch(config::hasDefault);
     this.most = Math.clamp(2L * cores, 4, MOST);
     this.members = members;
     this.nanoTime = nanoTime;

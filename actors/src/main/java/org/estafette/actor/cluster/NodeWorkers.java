@@ -6,13 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.worker.RegionSetup;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.exchange.PortPlan;
-import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.monitor.NodeHealth.Check;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.transport.TensorPort;
@@ -72,28 +71,21 @@ final class NodeWorkers implements NodeWork {
       String key = count == 1 ? plan.offer().key() : plan.offer().key() + "-" + i;
       WorkerSetup worker =
           new WorkerSetup(
-                  key,
-                  plan.offer().firstIndex() + i,
-                  run,
-                  parts,
-                  port,
-                  threads,
-                  validates && i == 0 ? facts.validating() : facts,
-                  plan.offer().listener())
-              .in(RegionPlacement.ofNode(config()));
-      workers.add(WorkerSpawner.spawn(context, worker));
+              key,
+              plan.offer().firstIndex() + i,
+              run,
+              parts,
+              port,
+              threads,
+              validates && i == 0 ? facts.validating() : facts,
+              plan.offer().listener());
+      workers.add(WorkerSpawner.spawn(context, NodeExtension.placed(worker, false)));
     }
-    if (!RegionPlacement.nodeServes(config())) {
-      return count;
-    }
-    String region = RegionPlacement.ofNode(config());
-    ActorRef<WorkerMessage> server =
-        WorkerSpawner.start(
-            context,
-            RegionSetup.of(plan.offer().key(), region, run, parts, port, facts, plan.notices()));
-    context.watch(server);
-    context.spawnAnonymous(AfterWorkers.stop(List.copyOf(workers), server));
-    return count + 1;
+    return count
+        + Extensions.all(NodeExtension.class).stream()
+            .mapToInt(
+                e -> e.besideWorkers(context, plan, run, parts, port, facts, List.copyOf(workers)))
+            .sum();
   }
 
   @Override

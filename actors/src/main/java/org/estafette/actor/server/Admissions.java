@@ -4,7 +4,7 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 
 /** What a {@link ModelSource} that lets workers wait needs of the run's actor. */
-interface Admissions {
+public interface Admissions {
   /** Handles a worker's registration again. */
   void register(ServerMessage.Register registration);
 

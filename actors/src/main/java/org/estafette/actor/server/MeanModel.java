@@ -50,7 +50,7 @@ final class MeanModel implements ModelSource {
   private final RunConfig config;
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
-  private final ModuleDriver.Run run;
+  private final ModelSource.Run run;
   private final MeanGatherer gatherer;
   private final PeerDriver driver;
   private final PeerGroup peers;
@@ -84,7 +84,7 @@ final class MeanModel implements ModelSource {
       PausableTimers<ServerMessage> pausable,
       RunActor.Setup setup,
       WorkerRegistry workers,
-      ModuleDriver.Run run) {
+      ModelSource.Run run) {
     this.pausable = pausable;
     this.setup = setup;
     this.config = setup.config();

@@ -4,7 +4,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 
 /** What a {@link ModelSource} has measured of its workers' exchanges, and what follows from it. */
-interface ModelLinks {
+public interface ModelLinks {
   /** Why the run goes on without that worker, and what would help; empty if it is of use. */
   default String whyUnused(PeerId worker) {
     return "";

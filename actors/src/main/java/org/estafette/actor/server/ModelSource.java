@@ -1,14 +1,49 @@
 package org.estafette.actor.server;
 
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.TimerScheduler;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.training.monitor.RunControl.Reply;
 
 /**
  * Where a run's model comes from: a server's participant owns it ({@link ServerDriver}), or it is
  * the mean of the workers' parameters ({@link MeanModel}). Used by the thread of the {@link
  * RunActor}.
  */
-interface ModelSource extends ModelWorkers, ModelLinks, ModelSteps, ModelStates, AutoCloseable {
+public interface ModelSource
+    extends ModelWorkers, ModelLinks, ModelSteps, ModelStates, AutoCloseable {
+  /** What a source needs of the run's actor. */
+  interface Run extends Admissions {
+
+    /** Whether a checkpoint is being written. */
+    boolean saving();
+
+    /** Completes the reply when the next checkpoint is written, or has failed. */
+    void save(CompletableFuture<Reply> reply);
+
+    /** The monitor's counts are those of an earlier version again. */
+    void wentBack();
+  }
+
+  /** What a source is made from. */
+  record Setup(
+      ActorContext<ServerMessage> context,
+      TimerScheduler<ServerMessage> timers,
+      PausableTimers<ServerMessage> pausable,
+      RunActor.Setup actor,
+      WorkerRegistry workers,
+      Run run) {}
+
+  /** An extension with servers of its own offers this as a service. */
+  interface Provider {
+    /** Empty if the run does not concern it. */
+    Optional<ModelSource> source(Setup setup);
+  }
+
   /** Called once, when workers can reach the actor. */
   void start();
 

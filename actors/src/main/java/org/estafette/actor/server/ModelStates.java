@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The states of a run's model that a {@link ModelSource} gives to validations, checkpoints and
  * scripts.
  */
-interface ModelStates {
+public interface ModelStates {
   /** Why the model cannot be reached at the moment; empty if it can. */
   default String absence() {
     return "";

@@ -6,7 +6,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.ledger.LoopLedger;
 
 /** The steps of a run, as a {@link ModelSource} assigns and counts them. */
-interface ModelSteps {
+public interface ModelSteps {
   /** The workers that owe a round, if that is known. The others may only be waiting for them. */
   default List<PeerId> busy() {
     return List.of();

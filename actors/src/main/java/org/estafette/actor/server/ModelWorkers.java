@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Who trains the model of a run: what a {@link ModelSource} is told of workers that come and go.
  */
-interface ModelWorkers {
+public interface ModelWorkers {
   /** Whether a worker can register now; otherwise this keeps the message for later. */
   default boolean admits(ServerMessage.Register registration) {
     return true;

@@ -38,7 +38,7 @@ final class PeerDriver {
   private final RunActor.Setup setup;
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
-  private final ModuleDriver.Run run;
+  private final ModelSource.Run run;
   private final Runnable backAtMean;
   private final PeerLedger ledger;
   private final PeerMembership membership;
@@ -63,7 +63,7 @@ final class PeerDriver {
       PausableTimers<ServerMessage> pausable,
       RunActor.Setup setup,
       WorkerRegistry workers,
-      ModuleDriver.Run run,
+      ModelSource.Run run,
       Runnable backAtMean) {
     this.setup = setup;
     this.monitor = setup.log().monitor();

@@ -34,11 +34,10 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
-import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.PortPlan;
-import org.estafette.training.feature.regions.HierarchicalExchange;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.monitor.LineAdvice;
@@ -116,7 +115,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return parts.model();
     }
 
-    StepBudget budget() {
+    public StepBudget budget() {
       return parts.budget();
     }
 
@@ -228,17 +227,16 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             linkNotes);
     this.badPaths = new BadPaths(() -> workers.all().stream(), linkNotes);
     timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
+    ModelSource.Setup forSource =
+        new ModelSource.Setup(context, timers, pausable, setup, workers, new ForSources());
     this.model =
-        switch (setup.parts().exchange()) {
-          case DecentralizedExchange _ ->
-              new MeanModel(context, timers, pausable, setup, workers, new ForSources());
-          case ModuleExchange paths when paths.servers() > 0 ->
-              new ModuleDriver(context, timers, pausable, setup, paths, workers, new ForSources());
-          case HierarchicalExchange regions ->
-              new RegionDriver(
-                  context, pausable, setup, regions.names(), workers, new ForSources());
-          case CentralExchange _ -> new ServerDriver(context, pausable, setup, workers);
-        };
+        Extensions.first(ModelSource.Provider.class, other -> other.source(forSource))
+            .orElseGet(() ->
+                switch (setup.parts().exchange()) {
+                  case DecentralizedExchange _ ->
+                      new MeanModel(context, timers, pausable, setup, workers, forSource.run());
+                  case CentralExchange _ -> new ServerDriver(context, pausable, setup, workers);
+                });
     this.lines = new LineReview(model, links, workers, advice);
     this.slowLines = new SlowLines(setup.config(), setup.model().layout().length(), model, links);
     Executor io =
@@ -564,7 +562,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   }
 
   /** What the run does for sources that send workers away, or go back to an earlier model. */
-  private final class ForSources implements ModuleDriver.Run {
+  private final class ForSources implements ModelSource.Run {
     @Override
     public void register(ServerMessage.Register registration) {
       members.register(registration);

@@ -59,7 +59,7 @@ import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /** The model of a run with a server: drives the {@link Server} participant that owns it. */
-final class ServerDriver implements ModelSource {
+public final class ServerDriver implements ModelSource {
   private final ActorContext<ServerMessage> context;
   private final PausableTimers<ServerMessage> timers;
   private final RunActor.Setup setup;
@@ -80,7 +80,7 @@ final class ServerDriver implements ModelSource {
   /** Remains true if the server throws while it handles an event. */
   private boolean changing;
 
-  ServerDriver(
+  public ServerDriver(
       ActorContext<ServerMessage> context,
       PausableTimers<ServerMessage> timers,
       RunActor.Setup setup,
@@ -101,7 +101,7 @@ final class ServerDriver implements ModelSource {
    * @param resume what the server was restored from; null if it is new
    * @param generation claimed for it
    */
-  ServerDriver(
+  public ServerDriver(
       ActorContext<ServerMessage> context,
       PausableTimers<ServerMessage> timers,
       RunActor.Setup setup,
@@ -146,7 +146,7 @@ final class ServerDriver implements ModelSource {
    *
    * @param resume null for a new one
    */
-  static Server onModules(
+  public static Server onModules(
       RunActor.Setup setup, ModuleExchange paths, @Nullable ServerState resume, ModuleStore store) {
     return resume == null
         ? paths.filledServer(setup.start().run(), setup.model().initialParameters(), store)
@@ -516,7 +516,7 @@ final class ServerDriver implements ModelSource {
   }
 
   /** Takes no more pushes, and applies those of an open round. */
-  void closeRound() {
+  public void closeRound() {
     ended = true;
     if (!server.atRest()) {
       // Nobody will complete the open round. Without workers to wait for, its pushes are applied.

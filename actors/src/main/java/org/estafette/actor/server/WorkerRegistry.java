@@ -19,7 +19,7 @@ import org.estafette.training.monitor.Newest;
 import org.jspecify.annotations.Nullable;
 
 /** The workers that take part in a run, their slots and incarnations. */
-final class WorkerRegistry {
+public final class WorkerRegistry {
   /** Upper bound on the incarnations that one server assigns to a slot. */
   private static final int PER_GENERATION = 1000;
 
@@ -116,25 +116,25 @@ final class WorkerRegistry {
     return holds(id, incarnation) ? live.remove(id.slot()) : null;
   }
 
-  boolean holds(PeerId id, int incarnation) {
+  public boolean holds(PeerId id, int incarnation) {
     RegisteredWorker worker = find(id);
     return worker != null && worker.incarnation() == incarnation;
   }
 
-  @Nullable RegisteredWorker find(PeerId id) {
+  public @Nullable RegisteredWorker find(PeerId id) {
     return live.get(id.slot());
   }
 
-  @Nullable RegisteredWorker find(ActorRef<WorkerMessage> actor) {
+  public @Nullable RegisteredWorker find(ActorRef<WorkerMessage> actor) {
     return live.values().stream().filter(w -> w.actor().equals(actor)).findFirst().orElse(null);
   }
 
-  @Nullable RegisteredWorker find(String key) {
+  public @Nullable RegisteredWorker find(String key) {
     return live.values().stream().filter(w -> w.key().equals(key)).findFirst().orElse(null);
   }
 
   /** All workers, ordered by slot. */
-  Collection<RegisteredWorker> all() {
+  public Collection<RegisteredWorker> all() {
     return live.values();
   }
 

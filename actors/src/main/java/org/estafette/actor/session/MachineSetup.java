@@ -98,7 +98,7 @@ public final class MachineSetup {
 
   /** The worker of a chain is here, wherever its stages are. */
   private boolean hasWorkers() {
-    return local || EngineKind.of(asked) == EngineKind.CHAIN;
+    return local || EngineKind.of(asked).dividesModel();
   }
 
   /** Null unless the number is ours to choose. */

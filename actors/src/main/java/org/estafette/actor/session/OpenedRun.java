@@ -20,8 +20,9 @@ import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
+import org.estafette.training.config.key.Extensions;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feature.privacy.PrivateResume;
-import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.feed.ConfigSource;
 import org.estafette.training.feed.DataExtension;
 import org.estafette.training.feed.DataUse;
@@ -36,6 +37,7 @@ import org.estafette.training.migration.folder.FolderUpgrade;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.CheckpointPlace;
 import org.estafette.training.run.FittedInputs;
+import org.estafette.training.run.RunExtension;
 import org.estafette.training.run.RunInputs;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
@@ -91,7 +93,7 @@ public record OpenedRun(
       RunFolder folder, Supplier<RunConfig> before, RunConfig config, DataCheck.Occasion occasion)
       throws IOException {
     PrivateResume.check(folder, config);
-    RegionPlacement.checkResume(before, config);
+    Extensions.all(RunExtension.class).forEach(extension -> extension.checkResume(before, config));
     DataExtension.of(config).ifPresent(data -> data.checkResume(before.get(), config));
     boolean hasEpochs = !config.epochs().off() || config.data().size() > 0;
     RunConfig now = hasEpochs ? ResumedEpochs.asBegun(before.get(), config) : config;
@@ -185,14 +187,13 @@ public record OpenedRun(
     return fresh(
         config,
         out,
-        (first, data, found) ->
-            source.read(
-                first,
-                data,
-                found.withDerived(
-                    "stages.schedule",
-                    "flush",
-                    "stages.schedule = stash may need too much memory")));
+        (first, data, found) -> {
+          Settings leaner = found;
+          for (RunExtension extension : Extensions.all(RunExtension.class)) {
+            leaner = extension.leaner(leaner);
+          }
+          return source.read(first, data, leaner);
+        });
   }
 
   private OpenedRun on(UnaryOperator<RunConfig> device) {

@@ -29,15 +29,13 @@ import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.direct.DirectWorker;
 import org.estafette.algorithm.server.encoding.EncodingWorker;
-import org.estafette.algorithm.server.region.RegionWorker;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
-import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /** The exchange of a worker with a server: drives a {@link ServerWorker}. */
-final class ServerExchange implements WorkerExchange {
+public final class ServerExchange implements WorkerExchange {
   private final ActorContext<WorkerMessage> context;
   private final WorkerSetup setup;
   private final ServerRegistration server;
@@ -160,7 +158,9 @@ final class ServerExchange implements WorkerExchange {
     // Other members would see what a worker learns from data of its own.
     boolean direct = !setup.port().isGuest() && !setup.facts().ownData();
     participant =
-        inRegion(direct ? setup.parts().servers().reachingOthers(newWorker()) : newWorker());
+        setup
+            .redirect()
+            .apply(direct ? setup.parts().servers().reachingOthers(newWorker()) : newWorker());
     context
         .getLog()
         .info(
@@ -181,14 +181,7 @@ final class ServerExchange implements WorkerExchange {
         : setup.parts().servers().newWorker(setup.run(), timeout(), Double.NaN, encoder);
   }
 
-  private ServerWorker inRegion(ServerWorker worker) {
-    int region = RegionPlacement.number(setup.config(), setup.region());
-    return region < 0
-        ? worker
-        : new RegionWorker(worker, TensorPort.serverOf(PeerId.region(region)));
-  }
-
-  static ServerMessage.PullRequest request(Pull p) {
+  public static ServerMessage.PullRequest request(Pull p) {
     Header h = p.header();
     return new ServerMessage.PullRequest(
         h.run(),

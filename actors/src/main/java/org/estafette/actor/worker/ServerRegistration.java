@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the run's actor and registers the worker there. Fails if the actor cannot be reached for
  * too long. Used by the worker's actor.
  */
-final class ServerRegistration {
+public final class ServerRegistration {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(3);
   private static final String REGISTER = "register";
   // Longer than any partition that the cluster survives. Without the run's actor there is nothing
@@ -37,7 +37,7 @@ final class ServerRegistration {
   private boolean ready;
   private boolean wantsModel;
 
-  ServerRegistration(
+  public ServerRegistration(
       ActorContext<WorkerMessage> context,
       TimerScheduler<WorkerMessage> timers,
       WorkerSetup setup) {
@@ -51,7 +51,7 @@ final class ServerRegistration {
         setup.region().isEmpty() ? null : new RegionRole(setup.region(), false));
   }
 
-  ServerRegistration(
+  public ServerRegistration(
       ActorContext<WorkerMessage> context,
       TimerScheduler<WorkerMessage> timers,
       String key,
@@ -73,7 +73,7 @@ final class ServerRegistration {
     context.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, listing));
   }
 
-  void onServers(WorkerMessage.Servers m) {
+  public void onServers(WorkerMessage.Servers m) {
     ActorRef<ServerMessage> found = m.reachable().stream().findFirst().orElse(null);
     ActorRef<ServerMessage> before = server;
     if (found != null) {
@@ -99,14 +99,14 @@ final class ServerRegistration {
    *
    * @param scriptWantsModel whether its script wants the run's model after its loop
    */
-  void ready(boolean scriptWantsModel) {
+  public void ready(boolean scriptWantsModel) {
     wantsModel = scriptWantsModel;
     ready = true;
     register();
   }
 
   /** Registers the worker, repeatedly until {@link #confirmed}. */
-  void register() {
+  public void register() {
     if (server == null || !ready) {
       return;
     }
@@ -117,7 +117,7 @@ final class ServerRegistration {
   }
 
   /** The worker is registered: stops repeating. */
-  void confirmed() {
+  public void confirmed() {
     timers.cancel(REGISTER);
   }
 
@@ -132,7 +132,7 @@ final class ServerRegistration {
   }
 
   /** Sends a message to the run's actor; drops it if the actor is unreachable. */
-  void tell(ServerMessage message) {
+  public void tell(ServerMessage message) {
     if (server != null) {
       server.tell(message);
     }
@@ -143,7 +143,7 @@ final class ServerRegistration {
    *
    * @throws JoinException if the run's actor could not be reached for too long
    */
-  boolean due(String timer) {
+  public boolean due(String timer) {
     switch (timer) {
       case REGISTER -> register();
       case LOST ->

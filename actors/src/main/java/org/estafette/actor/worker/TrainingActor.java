@@ -26,7 +26,7 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.stage.ChainLostException;
+import org.estafette.algorithm.train.ChainLostException;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.Lease;
 import org.estafette.training.exchange.DecentralizedExchange;

@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
  * actor, which would leak the vectors; this queue releases them. Filled by any thread, read and
  * closed by the actor.
  */
-final class WorkerInbox {
+public final class WorkerInbox {
   private final ActorRef<WorkerMessage> actor;
   private final ConcurrentLinkedQueue<WorkerMessage> waiting = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
-  WorkerInbox(ActorRef<WorkerMessage> actor) {
+  public WorkerInbox(ActorRef<WorkerMessage> actor) {
     this.actor = actor;
   }
 
   /** Adds a message, and tells the actor that one is waiting. */
-  void add(WorkerMessage message) {
+  public void add(WorkerMessage message) {
     waiting.add(message);
     if (closed) {
       discardAll(); // The actor may have closed it just before this message was added.
@@ -28,12 +28,12 @@ final class WorkerInbox {
     actor.tell(new WorkerMessage.Waiting());
   }
 
-  @Nullable WorkerMessage poll() {
+  public @Nullable WorkerMessage poll() {
     return waiting.poll();
   }
 
   /** Releases the vectors of all messages, including later ones. */
-  void close() {
+  public void close() {
     closed = true;
     discardAll();
   }

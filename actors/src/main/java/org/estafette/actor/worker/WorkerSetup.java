@@ -1,8 +1,10 @@
 package org.estafette.actor.worker;
 
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.training.config.RunConfig;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param listener follows its progress
  * @param trainer makes its trainer from its encoder, on its own thread
  * @param region whose server it exchanges with; empty for the run's own
+ * @param redirect has its participant address that server
  */
 public record WorkerSetup(
     String key,
@@ -35,7 +38,8 @@ public record WorkerSetup(
     NodeFacts facts,
     WorkerListener listener,
     Function<@Nullable PushEncoder, LocalTrainer> trainer,
-    String region) {
+    String region,
+    UnaryOperator<ServerWorker> redirect) {
   /** For a worker whose steps the node's engine takes. */
   public WorkerSetup(
       String key,
@@ -56,7 +60,8 @@ public record WorkerSetup(
         facts,
         listener,
         encoder -> parts.engine().newTrainer(index, encoder),
-        "");
+        "",
+        UnaryOperator.identity());
   }
 
   RunConfig config() {
@@ -75,12 +80,23 @@ public record WorkerSetup(
 
   /** A copy that trains in another way. */
   public WorkerSetup training(Function<@Nullable PushEncoder, LocalTrainer> other) {
-    return new WorkerSetup(key, index, run, parts, port, threads, facts, listener, other, region);
+    return new WorkerSetup(
+        key, index, run, parts, port, threads, facts, listener, other, region, redirect);
   }
 
-  /** A copy for a worker of that region, or of none if the name is empty. */
-  public WorkerSetup in(String name) {
-    NodeFacts noted = name.isEmpty() ? facts : facts.noting("in " + name);
-    return new WorkerSetup(key, index, run, parts, port, threads, noted, listener, trainer, name);
+  /** A copy for a worker of that region. */
+  public WorkerSetup in(String name, UnaryOperator<ServerWorker> toServer) {
+    return new WorkerSetup(
+        key,
+        index,
+        run,
+        parts,
+        port,
+        threads,
+        facts.noting("in " + name),
+        listener,
+        trainer,
+        name,
+        toServer);
   }
 }

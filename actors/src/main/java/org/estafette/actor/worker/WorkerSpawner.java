@@ -28,11 +28,6 @@ public final class WorkerSpawner {
     return worker;
   }
 
-  /** Starts the server of a region, which is neither watched nor replaced. */
-  public static ActorRef<WorkerMessage> start(ActorContext<?> context, RegionSetup setup) {
-    return context.spawn(RegionActor.create(setup), setup.key());
-  }
-
   /** Does for a host what a worker does when it learns that the run is over. */
   public static void announce(ActorSystem<?> system, String reason) {
     system.classicSystem().eventStream().publish(new WorkerMessage.RunOver(reason));

@@ -17,8 +17,8 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param pairs whether pairs of neighbours take the place of tokens, as single bytes say too little
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Features(int[] opening, int prefix, boolean pairs) {
-  static final int COUNT = 512;
+public record Features(int[] opening, int prefix, boolean pairs) {
+  public static final int COUNT = 512;
 
   /** The limit of the opening and of the prefix. */
   static final int LONGEST = Routing.READ / 2;
@@ -26,7 +26,7 @@ record Features(int[] opening, int prefix, boolean pairs) {
   private static final long KEY = CounterRandom.key("features of a document");
 
   /** The places that a document's tokens are hashed to, in order. */
-  int[] of(int[] tokens) {
+  public int[] of(int[] tokens) {
     int differs = Arrays.mismatch(opening, tokens);
     int from = differs < 0 ? tokens.length : differs;
     int to = Math.min(tokens.length, from + prefix);
@@ -39,7 +39,7 @@ record Features(int[] opening, int prefix, boolean pairs) {
   }
 
   /** The longest beginning that more than half of the documents have. */
-  static int[] opening(List<int[]> documents) {
+  public static int[] opening(List<int[]> documents) {
     List<int[]> sharing = documents;
     for (int length = 0; ; length++) {
       int at = length;

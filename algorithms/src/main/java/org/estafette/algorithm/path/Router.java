@@ -15,7 +15,7 @@ import org.estafette.algorithm.data.Routing;
  */
 public final class Router {
   /** A centroid's largest possible entry, which is 1, as it is stored. */
-  static final int UNIT = 255;
+  public static final int UNIT = 255;
 
   private static final byte FORMAT = 1;
 
@@ -27,7 +27,7 @@ public final class Router {
 
   private final float[] biases;
 
-  Router(Features features, int passage, byte[][] centroids, float[] biases) {
+  public Router(Features features, int passage, byte[][] centroids, float[] biases) {
     this.features = features;
     this.passage = passage;
     this.centroids = centroids;
@@ -65,7 +65,7 @@ public final class Router {
   }
 
   /** The product of a document's unit vector with a centroid. */
-  static double likeness(int[] found, byte[] centroid) {
+  public static double likeness(int[] found, byte[] centroid) {
     long sum = 0;
     for (int feature : found) {
       long root = centroid[feature] & 0xFF;

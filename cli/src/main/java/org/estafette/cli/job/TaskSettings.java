@@ -6,6 +6,8 @@ import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.NodeSettings;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
+import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
@@ -44,13 +46,10 @@ public final class TaskSettings {
    * @throws ConfigException if the run gives certain machines a part that no other can take
    */
   public static void refuseFixedParts(Settings run) {
-    Stream.of(
-            "gateway.machines",
-            "cluster.join",
-            "regions.names",
-            "paths.servers",
-            "data.table.sites",
-            "privacy")
+    Stream.concat(
+            Stream.of("gateway.machines", "cluster.join", "data.table.sites", "privacy"),
+            Extensions.all(SectionProvider.class).stream()
+                .flatMap(extension -> extension.aboutMachines().stream()))
         .flatMap(run::in)
         .filter(s -> !s.value().equals(ConfigReader.reference().getValue("estafette." + s.key())))
         .findFirst()

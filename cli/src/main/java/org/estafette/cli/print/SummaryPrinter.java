@@ -24,6 +24,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StrategyWords;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.BaseSettings;
+import org.estafette.training.plan.Capability;
 import org.estafette.training.plan.SharedModelKind;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
@@ -187,7 +188,7 @@ public final class SummaryPrinter {
               + " checkpoint export "
               + path
               + (needsConverter(config, checkpoint) ? " my-model" : " my-model.gguf --dtype q8_0")
-              + (SharedModelKind.of(config) == SharedModelKind.MODULES ? " --path 0" : ""));
+              + (!SharedModelKind.of(config).offers(Capability.SINGLE_MODEL) ? " --path 0" : ""));
     } else {
       out.println(
           "  sample    "

@@ -17,7 +17,6 @@ import org.estafette.training.machine.TokenCost;
 import org.estafette.training.model.ModelSpec;
 import org.estafette.training.model.RunSize;
 import org.estafette.training.monitor.ValidationWork;
-import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.validation.AnswerCost;
@@ -103,7 +102,7 @@ final class ExpectedTime {
   }
 
   private static Optional<String> obstacle(RunParts parts) {
-    if (parts.localStages().isPresent() || parts.plan().engine() == EngineKind.CHAIN) {
+    if (parts.localStages().isPresent() || parts.plan().engine().dividesModel()) {
       return Optional.of("it depends on the machines and links of the stages");
     }
     if (workers(parts) == 0) {

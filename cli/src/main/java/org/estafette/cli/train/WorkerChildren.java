@@ -19,10 +19,10 @@ import org.estafette.device.Devices;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.feature.regions.RegionPlacement;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.machine.ConfiguredThreads;
 import org.estafette.training.memory.LocalStages;
-import org.estafette.training.plan.SharedModelKind;
+import org.estafette.training.run.RunExtension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,10 +87,10 @@ final class WorkerChildren implements AutoCloseable {
    * @param local the stages that take the place of the run's workers; null if there are none
    */
   void start(@Nullable LocalStages local) throws IOException {
-    RegionPlacement.checkLocal(config);
+    Extensions.all(RunExtension.class).forEach(extension -> extension.checkLocal(config));
     stages = local;
     firstServer = local == null ? config.workers().count() : local.hosts();
-    for (int i = 0; i < firstServer + SharedModelKind.localServers(config); i++) {
+    for (int i = 0; i < firstServer + servers().size(); i++) {
       start(i, 0);
     }
   }
@@ -107,9 +107,13 @@ final class WorkerChildren implements AutoCloseable {
   }
 
   private String key(int index) {
-    return index < firstServer
-        ? "process-" + index
-        : SharedModelKind.localServerKey(index - firstServer);
+    return index < firstServer ? "process-" + index : servers().get(index - firstServer);
+  }
+
+  private List<String> servers() {
+    return Extensions.all(RunExtension.class).stream()
+        .flatMap(extension -> extension.localServers(config).stream())
+        .toList();
   }
 
   private Path output(int index) {
@@ -158,7 +162,7 @@ final class WorkerChildren implements AutoCloseable {
       unable.remove(index);
     }
     // Module servers alone train nothing, and the workers wait for them.
-    long workers = Math.max(1, supervisor.expected() - SharedModelKind.localServers(config));
+    long workers = Math.max(1, supervisor.expected() - servers().size());
     if (unable.size() >= workers || unable.stream().anyMatch(i -> i >= firstServer)) {
       noneAble.run();
     }
@@ -226,13 +230,9 @@ final class WorkerChildren implements AutoCloseable {
     }
     int threads =
         config.device().threadsOfEach(config.workers().count(), ConfiguredThreads.processors());
-    command.addAll(
-        List.of("--workers", "1", "--stages", "1", "--threads", Integer.toString(threads)));
-    String region = RegionPlacement.ofLocal(config, index);
-    if (!region.isEmpty()) {
-      boolean first = index == 0 || !region.equals(RegionPlacement.ofLocal(config, index - 1));
-      command.addAll(List.of(first ? "--region-server" : "--region", region));
-    }
+    command.addAll(List.of("--workers", "1", "--threads", Integer.toString(threads)));
+    Extensions.all(RunExtension.class)
+        .forEach(extension -> command.addAll(extension.optionsOfWorker(config, index)));
     if (config.device().memory() > 0) {
       // Or a child would refuse what the run may do beyond the available memory.
       command.addAll(List.of("--set", "compute.memory=" + config.device().memory()));

@@ -78,7 +78,6 @@ final class OrdinaryInputTest {
           --lr 2e4 | --lr 20000 would ruin the model (expected a rate far below 1 for muon); did you mean --lr 2e-4?
           --workers -1 | --workers -1 (expected a whole number, 1
           --tokens 0 | --tokens 0 (expected a whole number >= 1)
-          --regions a,a | --regions a,a (expected different names
           --validation no.txt | --validation
           --workers 2 --set workers.count=-1 | estafette.workers.count = -1 (--set workers.count)
           """)

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.method.Scope;
-import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.section.ModelSection;
@@ -147,7 +146,7 @@ final class NodeSettingsTest {
       if (scope == Scope.FILE) {
         files.add(key);
       } else if (scope != Scope.MACHINE
-          && MethodKind.ALL.stream().noneMatch(kind -> kind.key().equals(key))
+          && DeclaredKeys.KINDS.stream().noneMatch(kind -> kind.key().equals(key))
           && (DeclaredKeys.accepts(key, "/some/path") || takesListOfText(key))) {
         free.add(key);
       }

@@ -2,6 +2,9 @@ package org.estafette.training.plan;
 
 import java.util.List;
 import org.estafette.training.feature.core.CoreChoice;
+import org.estafette.training.feature.paths.PathChoice;
+import org.estafette.training.feature.regions.RegionChoice;
+import org.estafette.training.feature.stages.parts.StageChoice;
 import org.estafette.training.simulation.FickleMailbox;
 
 /**
@@ -16,7 +19,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
       List.of(
           EngineKind.JAVA,
           FeedKind.SHARDS,
-          FeedKind.ROUTED,
+          PathChoice.ROUTED,
           FeedKind.PROGRAMS_OWN,
           Objective.CROSS_ENTROPY,
           SharedModelKind.WHOLE,
@@ -30,7 +33,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
       List.of(
           of(EngineKind.TORCH, "gpu", "engine=torch"),
           of(EngineKind.SCRIPT, "pytorch", "model.kind=process"),
-          of(EngineKind.CHAIN, "stages", "stages.count=2"),
+          of(StageChoice.CHAIN, "stages", "stages.count=2"),
           of(CoreChoice.CORE, "appendix/core", "core.layers=1"),
           of(CoreChoice.CORE_ONLY, "appendix/core", "core.layers=1 core.weak-workers=[1]"),
           of(FeedKind.EPOCHS, "epochs", "epochs=1"),
@@ -41,10 +44,10 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(Objective.OTHER, "appendix/methods#losses-for-classifiers", "loss.kind=noisy-softmax"),
           // No key asks for them: a worker's model and data show that it has some.
           of(SharedModelKind.PARTIAL, "appendix/tables", ""),
-          of(SharedModelKind.MODULES, "appendix/paths", "paths.modules=2"),
+          of(PathChoice.MODULES, "appendix/paths", "paths.modules=2"),
           of(ExchangeKind.ASYNC, "concepts", "strategy=async"),
           of(ExchangeKind.SYNC, "concepts", SYNC),
-          of(ExchangeKind.REGIONS, "appendix/regions", "strategy=async regions.names=[eu,us]"),
+          of(RegionChoice.REGIONS, "appendix/regions", "strategy=async regions.names=[eu,us]"),
           of(ExchangeKind.PEERS, "gossip", "strategy=gossip"),
           of(ExchangeKind.OWN, "bring-your-own", "strategy=com.example.MyStrategy"),
           of(Round.PHASES, "appendix/optimizers", "inner.optimizer=savic inner.global=true")
@@ -89,7 +92,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
               "bring-your-own#mailboxes",
               "mailbox=own mailboxes.own.policy=" + FickleMailbox.class.getName()),
           of(
-              Refinement.SIMULATED_REGIONS,
+              RegionChoice.SIMULATED,
               "appendix/regions",
               "strategy=async simulation.regions.servers=true simulation.regions.count=2"),
           of(Refinement.FAULTS, "testing#injecting-faults", "faults.enabled=true"),
@@ -99,7 +102,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
 
   /** Those that answer a question. */
   static final List<ChoiceExample> MAIN =
-      ALL.stream().filter(e -> !(e.choice instanceof Refinement)).toList();
+      ALL.stream().filter(e -> e.choice.terms().question() != null).toList();
 
   private static ChoiceExample of(Choice choice, String page, String settings) {
     return new ChoiceExample(choice, page, settings, "", Facts.NONE);

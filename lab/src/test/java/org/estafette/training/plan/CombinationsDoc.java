@@ -91,7 +91,7 @@ public final class CombinationsDoc {
 
   private static String link(ChoiceExample example) {
     String key =
-        example.choice() instanceof Refinement && !example.settings().isEmpty()
+        example.choice().terms().question() == null && !example.settings().isEmpty()
             ? " (`"
                 + example.settings().replaceFirst("^strategy=\\w+ ", "").replaceFirst("=.*", "")
                 + "`)"

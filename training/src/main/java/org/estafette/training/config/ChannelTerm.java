@@ -1,5 +1,8 @@
 package org.estafette.training.config;
 
+import org.estafette.training.config.key.Extensions;
+import org.estafette.training.config.key.SectionProvider;
+import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.section.ChannelSection;
 
 /** Chooses the length of Aeron's terms, which is at most {@code channel.term}. */
@@ -9,11 +12,13 @@ public final class ChannelTerm {
 
   private ChannelTerm() {}
 
-  /** Whether the term is not ours to shorten. Stages send activations, and not the model. */
+  /** Whether the term is not ours to shorten. */
   public static boolean hasFixedTerm(RunConfig config) {
     return config.isSet(ChannelSection.TERM.name())
         || !config.hasDefault(ChannelSection.TERM.name())
-        || config.features().stages().count() > 1;
+        || Extensions.all(SectionProvider.class).stream()
+            .anyMatch(
+                extension -> extension.sendsOtherTensors(DeclaredKeys.reader(config.source())));
   }
 
   /** The term for vectors of that size. Half a term may be in flight, which is then two of them. */

@@ -117,7 +117,7 @@ public final class NodeSettings {
     if (path.equals(VALIDATION) && (isShare(own) || isShare(run))) {
       return Scope.OWN_DATA; // What is held out is not trained on.
     }
-    for (MethodKind<?> kind : MethodKind.ALL) {
+    for (MethodKind<?> kind : DeclaredKeys.KINDS) {
       if (scope(path) == Scope.ADJUSTABLE
           && (path.equals(ROOT + kind.key()) || path.startsWith(ROOT + kind.ownSection() + "."))
           && (choosesSamples(kind, run) || choosesSamples(kind, own.withFallback(run)))) {

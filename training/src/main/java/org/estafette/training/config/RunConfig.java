@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.StrategyKind;
@@ -37,11 +38,9 @@ import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.section.NetworkSections;
 import org.estafette.training.config.section.OuterSection;
 import org.estafette.training.config.section.OutputSections;
-import org.estafette.training.config.section.PathsSection;
 import org.estafette.training.config.section.PeersSection;
 import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.section.Processors;
-import org.estafette.training.config.section.RegionsSection;
 import org.estafette.training.config.section.RewardsSection;
 import org.estafette.training.config.section.RunKeys;
 import org.estafette.training.config.section.ScheduleSection;
@@ -49,7 +48,6 @@ import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.config.section.ServerSections;
 import org.estafette.training.config.section.ShardsSection;
 import org.estafette.training.config.section.SimulationSection;
-import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.config.section.StalenessSection;
 import org.estafette.training.config.section.TopologySection;
 import org.estafette.training.config.section.WorkersSection;
@@ -111,8 +109,7 @@ public record RunConfig(
     LocalStepsSection localSteps = LocalStepsSection.read(v, strategy);
     ExchangeSection exchange = ExchangeSection.read(v, strategy);
     ClusterSection cluster = ClusterSection.read(v);
-    PathsSection paths = PathsSection.read(v);
-    RegionsSection regions = RegionsSection.read(v, workers.count());
+
     return new RunConfig(
         v.get(RunKeys.NAME),
         v.get(RunKeys.SEED),
@@ -131,14 +128,13 @@ public record RunConfig(
             GuardPlan.read(v),
             StalenessSection.read(v, strategy),
             GraceSection.read(v, workers.count(), exchange.overlap())),
-        ShardsSection.read(v, strategy, Math.max(workers.count(), regions.names().size()), paths),
+        ShardsSection.read(v, strategy, workers.count()),
         InnerSection.read(v, strategy),
         LossSection.read(v, strategy),
         RewardsSection.read(v),
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
-        new FeatureSections(
-            StagesSection.read(v, strategy), paths, regions, PrivacySection.read(v)),
+        new FeatureSections(PrivacySection.read(v)),
         DataSection.read(v, strategy),
         MailboxSection.read(v),
         new OutputSections(
@@ -229,9 +225,9 @@ public record RunConfig(
                   ? ""
                   : " " + localSteps.schedule().name())
               + exchange.inWords()
-              + (features.regions().enabled()
-                  ? ", regions " + String.join(",", features.regions().names())
-                  : "");
+              + Extensions.all(SectionProvider.class).stream()
+                  .map(extension -> extension.inWords(DeclaredKeys.reader(source())))
+                  .collect(Collectors.joining());
       case RELAY ->
           (peers.asynchronous() ? "async " : "")
               + "relay "

@@ -27,10 +27,7 @@ final class SchedulerNote {
           "topology",
           "gossip",
           "relay",
-          "privacy",
-          "regions",
-          "paths",
-          "stages");
+          "privacy");
 
   private SchedulerNote() {}
 

@@ -19,7 +19,6 @@ import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.RunSize;
 import org.estafette.training.plan.Choice;
-import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.Objective;
 import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.Refinement;
@@ -57,19 +56,14 @@ public interface Engine extends AutoCloseable {
       Consumer<Notice> notices) {
     /**
      * Whether the data and the methods allow steps on parts of batches. Another loss may rely on
-     * the size of its batches, the noise of privacy is chosen for whole ones, and the server of a
-     * region hands out only whole steps.
+     * the size of its batches, and the noise of privacy is chosen for whole ones.
      */
     public boolean allowsParts() {
       return feed.divisible()
           && Stream.<Choice>of(
-                  Objective.OTHER,
-                  Refinement.GLOBAL_BATCH,
-                  Privacy.NOISE,
-                  Privacy.MASKS,
-                  ExchangeKind.REGIONS,
-                  Refinement.SIMULATED_REGIONS)
+                  Objective.OTHER, Refinement.GLOBAL_BATCH, Privacy.NOISE, Privacy.MASKS)
               .noneMatch(plan::has)
+          && plan.choices().stream().noneMatch(Choice::needsWholeBatches)
           && DeviceTrainer.allowsParts(
               ConfiguredMethods.trainer(plan.config(), 1, null).optimizer());
     }

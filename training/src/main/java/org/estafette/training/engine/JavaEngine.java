@@ -38,7 +38,6 @@ import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.AnswerLimit;
 import org.estafette.training.model.ConfiguredModel;
-import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.PlanRefusal;
 import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +112,7 @@ public class JavaEngine implements Engine {
   /** In a run with stages, this engine only validates. */
   @Override
   public final boolean divides() {
-    return acceptsSmallerBatches && setup.allowsParts() && !setup.plan().has(EngineKind.CHAIN);
+    return acceptsSmallerBatches && setup.allowsParts();
   }
 
   /** A new trainer of the full model that belongs to no worker. */

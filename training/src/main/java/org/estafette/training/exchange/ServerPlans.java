@@ -15,11 +15,11 @@ import org.estafette.training.config.section.RewardsSection;
 import org.estafette.training.config.section.StalenessSection;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.plan.Capability;
 import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.FeedKind;
 import org.estafette.training.plan.Round;
 import org.estafette.training.plan.RunPlan;
-import org.estafette.training.plan.SharedModelKind;
 
 /** Translates a run's plan into that of its server. */
 public final class ServerPlans {
@@ -118,7 +118,7 @@ public final class ServerPlans {
   private static GuardPlan guard(RunPlan plan) {
     GuardPlan given = forObjective(plan.config().server().guard(), plan.config());
     GuardPlan guard =
-        plan.sharedModel() == SharedModelKind.MODULES ? given.withoutOutliers() : given;
+        !plan.sharedModel().offers(Capability.SINGLE_MODEL) ? given.withoutOutliers() : given;
     // Vectors from different phases of a round have no common norm or direction. And with privacy,
     // judging one push by the others would leak information about them.
     return plan.has(Round.PHASES) || plan.hidesPushes() ? guard.withoutComparing() : guard;

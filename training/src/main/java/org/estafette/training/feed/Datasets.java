@@ -23,6 +23,7 @@ import org.estafette.training.config.StreamSection;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.plan.Capability;
 import org.estafette.training.plan.Circumstance;
 import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.Facts;
@@ -90,7 +91,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
         && config.hasDefault("data.partition")
         && config.hasDefault("data.order")
         && !config.schedule().perShard()
-        && ExchangeKind.of(config) != ExchangeKind.REGIONS;
+        && ExchangeKind.of(config).offers(Capability.NO_REGIONS);
   }
 
   /**
@@ -150,7 +151,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
                   provider,
                   new DatasetRequest(
                       options,
-                      SharedModelKind.of(config) == SharedModelKind.MODULES
+                      !SharedModelKind.of(config).offers(Capability.SINGLE_MODEL)
                           ? 1
                           : shards, // The router divides it.
                       config.model().context(),

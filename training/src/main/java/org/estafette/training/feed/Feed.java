@@ -28,6 +28,7 @@ import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.UserClasses;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.plan.Choice;
 import org.estafette.training.plan.FeedKind;
 import org.estafette.training.plan.RunPlan;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * order, its transform, and the number of steps.
  */
 public final class Feed {
-  private final FeedKind kind;
+  private final Choice kind;
   private final RunConfig config;
   private final Dataset dataset;
   private final boolean ownData;
@@ -62,7 +63,7 @@ public final class Feed {
   public Feed(RunPlan plan, Dataset dataset, @Nullable RunData run) {
     this.kind = plan.feed();
     this.ownData = run != null;
-    this.own = ownData && kind != FeedKind.ROUTED; // A round names its path, whoever has the data.
+    this.own = ownData && kind instanceof FeedKind; // A round names its path, whoever has the data.
     this.config = plan.config();
     this.dataset = dataset;
     this.queued = queues(plan);

@@ -7,6 +7,7 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.plan.Capability;
 import org.estafette.training.plan.SharedModelKind;
 
 /** What becomes of the epochs of a run when it is resumed. */
@@ -39,7 +40,7 @@ public final class ResumedEpochs {
     }
     long size = before.data().size();
     if (asksForEpochs(before, now)
-        && SharedModelKind.of(before) == SharedModelKind.MODULES
+        && !SharedModelKind.of(before).offers(Capability.SINGLE_MODEL)
         && size > 0
         && !now.isSet("tokens")) {
       // A run with paths that began with epochs has turned them into tokens.

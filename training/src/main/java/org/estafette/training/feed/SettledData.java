@@ -258,7 +258,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     if (epochs.off()) {
       return overridden ? BY_TOKENS : Settings.NONE;
     }
-    if (!counts && !config.epochs().automatic() && plan.feed() != FeedKind.ROUTED) {
+    if (!counts && !config.epochs().automatic() && plan.feed() instanceof FeedKind) {
       throw new ConfigException(
           String.format(
               Locale.ROOT,

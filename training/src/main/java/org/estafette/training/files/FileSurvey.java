@@ -38,7 +38,7 @@ public final class FileSurvey {
    * @param notices is told of what takes long
    */
   public static List<Finding> of(RunConfig config, FileSource source, Consumer<Notice> notices) {
-    if (EngineKind.of(config) == EngineKind.CHAIN) {
+    if (EngineKind.of(config).dividesModel()) {
       return List.of(
           new Finding(true, "a stage needs no data, and fetches its layers when it is given some"));
     }

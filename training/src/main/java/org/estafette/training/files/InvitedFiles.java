@@ -8,6 +8,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.format.data.DataFiles;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.setting.Settings;
 
 /**
@@ -23,7 +24,7 @@ public final class InvitedFiles {
    * either fetched or missing, whatever the coordinator says of it or leaves unsaid.
    */
   public static RunConfig confine(RunConfig config) {
-    MethodKind.refuseBuiltInClasses(config.source(), config::isSet);
+    MethodKind.refuseBuiltInClasses(DeclaredKeys.KINDS, config.source(), config::isSet);
     ConfiguredFiles configured = new ConfiguredFiles(config);
     Map<String, String> places = new HashMap<>();
     for (Part part : Part.values()) {

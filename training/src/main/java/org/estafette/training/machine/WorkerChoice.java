@@ -48,9 +48,7 @@ public record WorkerChoice(int count, String reason) {
           "shards",
           "grace",
           "data.partition",
-          "outer.aggregation",
-          "regions",
-          "simulation.regions");
+          "outer.aggregation");
 
   /** Settings that may suit two workers and not more. */
   private static final List<String> NOT_SCALED = List.of("outer", "staleness");
@@ -116,7 +114,7 @@ public record WorkerChoice(int count, String reason) {
 
   /** Looks at the machine only to choose: a program may use GPUs that we cannot open. */
   static WorkerChoice ofCoordinator(RunConfig config, Supplier<Machine> machine) {
-    if (EngineKind.of(config) == EngineKind.CHAIN && !isFixed(config)) {
+    if (EngineKind.of(config).dividesModel() && !isFixed(config)) {
       return new WorkerChoice(1, "");
     }
     return isFixed(config) || !config.tuned()

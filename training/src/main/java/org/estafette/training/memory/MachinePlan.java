@@ -43,7 +43,7 @@ public record MachinePlan(
   public Settings settings(RunConfig config) {
     // Batches and recomputation are each machine's own choice.
     Settings settings = savings(config).filter(s -> inherited || s.key().equals("model.base"));
-    boolean unasked = stages.isPresent() && EngineKind.of(config) != EngineKind.CHAIN;
+    boolean unasked = stages.isPresent() && !EngineKind.of(config).dividesModel();
     if (unasked && config.exchange().overlap() == ExchangeSection.Overlap.AUTO) {
       return settings.withDerived(
           "exchange.overlap",

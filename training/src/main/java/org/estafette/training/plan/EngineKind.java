@@ -9,11 +9,11 @@ import static org.estafette.training.plan.Capability.PAIRS;
 import static org.estafette.training.plan.Capability.PUSH_ON_DEVICE;
 import static org.estafette.training.plan.Capability.RUNS_BATCHES;
 import static org.estafette.training.plan.Capability.SAMPLING;
-import static org.estafette.training.plan.Capability.SINGLE_SERVER;
 import static org.estafette.training.plan.Capability.WHOLE_PASSES;
 import static org.estafette.training.plan.Question.ENGINE;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.model.CoreSize;
@@ -37,18 +37,6 @@ public enum EngineKind implements Choice {
               ONE_OPTIMIZER,
               PUSH_ON_DEVICE,
               NEW_MOMENTS)),
-
-  /** A chain of stages, each of which has some of the layers. */
-  CHAIN(
-      Terms.of(ENGINE, "stages")
-          .asked(config -> "--stages " + config.features().stages().inWords(), "no --stages")
-          .offers(RUNS_BATCHES)
-          .lacks("a chain computes only the mean cross-entropy", WHOLE_PASSES, PAIRS, SAMPLING)
-          .lacks("no stage has the whole model", FULL_MODEL_ONLY, FURTHER_GRADIENTS, ONE_OPTIMIZER)
-          .lacks("a chain's push is put together in main memory", PUSH_ON_DEVICE)
-          .needs(FULL_MODEL_ONLY, "a chain divides the layers of the full model")
-          .needs(SINGLE_SERVER, "a chain gets its parameters from the coordinator's server")
-          .limited(Limits::servesTokens, Limits::microBatch, Limits::layersOfStages)),
 
   /** A process with PyTorch, which we start. */
   TORCH(
@@ -107,10 +95,10 @@ public enum EngineKind implements Choice {
     if (config.model().external() || facts.has(Circumstance.PROGRAM)) {
       asked.add(SCRIPT);
     }
-    if (config.features().stages().fixed()) {
-      asked.add(CHAIN);
-    }
-    asked.addAll(Planner.ofExtensions(ENGINE, config, facts));
+
+    Planner.ofExtensions(ENGINE, config, facts).stream()
+        .sorted(Comparator.comparing(engine -> !engine.dividesModel()))
+        .forEach(asked::add);
     if (config.device().engine() == Processors.Engine.TORCH || facts.has(Circumstance.TORCH)) {
       asked.add(TORCH);
     }

@@ -31,19 +31,6 @@ public enum ExchangeKind implements Choice {
               EACH_STEP_ONCE,
               NO_REGIONS)),
 
-  /** At the server of their region, which is a worker of the main server. */
-  REGIONS(
-      Terms.of(EXCHANGE, "regions")
-          .asked(config -> config.features().regions().setting(), "no --regions")
-          .offers(SERVER)
-          .lacks("workers exchange only with the server of their region", SINGLE_SERVER, NO_REGIONS)
-          .lacks("a region's server holds a single model, and passes it on whole", BUILT_IN_SERVER)
-          .lacks("no server of a region waits for a round", SYNCHRONOUS_ROUNDS)
-          .lacks(
-              "a region trains on while its push is in flight, and keeps only a part of that work",
-              EACH_STEP_ONCE)
-          .limited(Limits::shardsOfRegions)),
-
   /** Among neighbours, by gossip or along a relay tree. */
   PEERS(
       strategy("gossip or relay", "strategy = async or sync")
@@ -83,14 +70,16 @@ public enum ExchangeKind implements Choice {
   }
 
   /** That of a run's settings. Nothing is checked. */
-  public static ExchangeKind of(RunConfig config) {
+  public static Choice of(RunConfig config) {
     return switch (config.strategyKind()) {
       case SYNC -> SYNC;
       case RELAY, GOSSIP -> PEERS;
       case ASYNC ->
           config.ownStrategy().named()
               ? OWN
-              : config.features().regions().enabled() ? REGIONS : ASYNC;
+              : Planner.ofExtensions(EXCHANGE, config, Facts.NONE).stream()
+                  .findFirst()
+                  .orElse(ASYNC);
     };
   }
 }

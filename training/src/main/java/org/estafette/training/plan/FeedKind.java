@@ -26,14 +26,6 @@ public enum FeedKind implements Choice {
           .needs(SINGLE_MODEL, "by epochs, all workers share all the data")
           .needs(NOTHING_KEPT, "by epochs, all workers share all the data")),
 
-  /** Those of the documents that the router sends to the round's path. */
-  ROUTED(
-      Terms.of(FEED, "routed documents")
-          .asked(SharedModelKind.MODULES.terms().setting(), "no --paths")
-          .offers(OWN_SHARDS)
-          .needs(RUNS_BATCHES, "each path trains on the documents that are routed to it")
-          .limited(Limits::hasDocuments)),
-
   /** Those that the user's programs find for themselves, on a schedule of their own. */
   PROGRAMS_OWN(Terms.of(FEED, "your program's data").offers(OWN_SHARDS));
 

@@ -10,72 +10,10 @@ import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
 import org.estafette.training.config.section.PrivacySection;
-import org.estafette.training.config.section.StagesSection;
 
 /** What single choices ask of their values, of the data and of the model. */
 final class Limits {
   private Limits() {}
-
-  static Optional<String> servesTokens(RunPlan plan) {
-    RunConfig config = plan.config();
-    // With auto, a node that joins would become a stage without anybody having asked.
-    return ofStages(
-        plan,
-        !config.network().files().serveData()
-            && (config.features().stages().automatic() || plan.othersCanJoin()),
-        "every stage is sent the tokens that it trains on, and this run keeps its data on the"
-            + " coordinator; if the other machines may see it, set files.serve-data = true");
-  }
-
-  static Optional<String> microBatch(RunPlan plan) {
-    RunConfig config = plan.config();
-    return ofStages(
-        plan,
-        config.features().stages().microBatch() > config.model().stepBatch(),
-        "stages.micro-batch = %d (expected at most the %d sequences of a step, which is"
-            + " model.batch × model.accumulate)",
-        config.features().stages().microBatch(),
-        config.model().stepBatch());
-  }
-
-  static Optional<String> layersOfStages(RunPlan plan) {
-    Facts.Model model = plan.facts().model();
-    if (model == null) {
-      return Optional.empty();
-    }
-    StagesSection stages = plan.config().features().stages();
-    int layers = model.layers();
-    int byHand = stages.layers().isEmpty() ? layers : stages.layers().getLast().end();
-    return ofStages(
-            plan,
-            layers == 0,
-            "model.kind = %s cannot be divided (expected gpt, llama, or a model of --model)",
-            plan.config().model().kind().name())
-        .or(() ->
-            ofStages(
-                plan,
-                byHand != layers,
-                "stages.layers adds up to %d (expected the model's %d layers)",
-                byHand,
-                layers))
-        .or(() ->
-            ofStages(
-                plan,
-                Math.max(2, stages.count()) > layers,
-                "the model has %d %s (expected at least one for each stage)",
-                layers,
-                layers == 1 ? "layer" : "layers"));
-  }
-
-  private static Optional<String> ofStages(
-      RunPlan plan, boolean broken, String format, Object... values) {
-    return when(broken, format, values)
-        .map(why ->
-            "this run cannot have "
-                + plan.config().features().stages().inWords()
-                + " stages: "
-                + why);
-  }
 
   static Optional<String> ofStreamedText(RunPlan plan) {
     RunConfig config = plan.config();
@@ -98,23 +36,6 @@ final class Limits {
                         + " (expected no "
                         + key
                         + ", or data.stream = off)"));
-  }
-
-  static Optional<String> hasDocuments(RunPlan plan) {
-    Facts.Data data = plan.facts().data();
-    return when(
-        data != null && !data.documents(),
-        "%s with data of kind %s, which has no documents (expected text or chats)",
-        SharedModelKind.MODULES.terms().setting().apply(plan.config()),
-        plan.config().data().kind().name());
-  }
-
-  static Optional<String> hasLayers(RunPlan plan) {
-    Facts.Model model = plan.facts().model();
-    return when(
-        model != null && !model.decoder(),
-        "%s with a model whose layers are not known (expected a built-in language model)",
-        SharedModelKind.MODULES.terms().setting().apply(plan.config()));
   }
 
   static Optional<String> formOfData(RunPlan plan) {
@@ -161,22 +82,6 @@ final class Limits {
                 model != null && !model.decoder() && plan.engine() == EngineKind.JAVA,
                 "--reward with a model whose layers are not known (expected a built-in language"
                     + " model)"));
-  }
-
-  static Optional<String> shardsOfRegions(RunPlan plan) {
-    RunConfig config = plan.config();
-    return when(
-        config.shards().count() < config.features().regions().count(),
-        "%s with a lower shards.count (expected at least one shard per region)",
-        config.features().regions().setting());
-  }
-
-  static Optional<String> ofOwnMailbox(RunPlan plan) {
-    return when(
-        plan.has(Refinement.SIMULATED_REGIONS),
-        "mailbox = %s with simulation.regions.servers = true (expected false: a Mailbox of your own"
-            + " runs in the only server)",
-        plan.config().mailbox().name());
   }
 
   static Optional<String> epsilon(RunPlan plan) {

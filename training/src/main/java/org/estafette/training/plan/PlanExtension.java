@@ -24,4 +24,14 @@ public interface PlanExtension {
   default Optional<CoreSize> innerModel(RunConfig config) {
     return Optional.empty();
   }
+
+  /** The engine that would divide a model that is too large, whether the run asks for it or not. */
+  default Optional<Choice> divider() {
+    return Optional.empty();
+  }
+
+  /** Whether the settings let its {@link #divider} take over where memory is short. */
+  default boolean mayDivide(RunConfig config) {
+    return false;
+  }
 }

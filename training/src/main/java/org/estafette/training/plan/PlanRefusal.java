@@ -23,7 +23,7 @@ public record PlanRefusal(
     String why = Objects.requireNonNull(own.needs().get(need));
     String lack = lacking.lacks().getOrDefault(need, "this run would lack " + need);
     String instead =
-        need == Capability.SYNCHRONOUS_ROUNDS && other != ExchangeKind.REGIONS
+        need == Capability.SYNCHRONOUS_ROUNDS && other instanceof ExchangeKind
             ? "strategy = sync"
             : lacking.instead();
     return new PlanRefusal(

@@ -41,7 +41,7 @@ public final class Planner {
   }
 
   /** The feed that the settings ask for, even if a run could not have all of them. */
-  public static FeedKind feed(RunConfig config, Facts facts) {
+  public static Choice feed(RunConfig config, Facts facts) {
     return draft(config, facts).feed();
   }
 
@@ -79,10 +79,11 @@ public final class Planner {
   }
 
   /** Epochs that are only a default give way to the other choices. */
-  private static FeedKind feedAmong(RunPlan others) {
+  private static Choice feedAmong(RunPlan others) {
     RunConfig config = others.config();
-    if (others.sharedModel() == SharedModelKind.MODULES) {
-      return FeedKind.ROUTED; // Paths turn epochs into tokens, which they share by their shards.
+    List<Choice> own = ofExtensions(Question.FEED, config, others.facts());
+    if (!own.isEmpty()) {
+      return own.getFirst();
     }
     boolean insists =
         others.facts().has(Circumstance.PROGRAM)

@@ -192,17 +192,7 @@ public enum Refinement implements Choice {
       (config, _) -> ConfiguredMailbox.hasOwnMethod(config),
       key("your own mailbox", "mailbox", "auto")
           .needs(SINGLE_PUSHES, "a Mailbox of your own decides when pushes form a result")
-          .needs(SINGLE_MODEL, "a Mailbox of your own works on one model")
-          .limited(Limits::ofOwnMailbox)),
-
-  SIMULATED_REGIONS(
-      (config, _) ->
-          config.features().regions().servers() && !config.features().regions().enabled(),
-      key("simulated regions", "simulation.regions.servers", "false")
-          .needs(WHOLE_PUSHES, "a region's server holds a single model, and passes it on whole")
-          .needs(
-              OWN_SHARDS,
-              "a region trains on shards of its own, and keeps only a part of that work")),
+          .needs(SINGLE_MODEL, "a Mailbox of your own works on one model")),
 
   FAULTS(
       (config, _) -> config.faults().enabled(),

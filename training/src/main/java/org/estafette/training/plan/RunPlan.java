@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.MethodChoice;
 
 /**
@@ -38,8 +39,8 @@ public final class RunPlan {
   }
 
   /** Which batches a step gets. */
-  public FeedKind feed() {
-    return chosen(FeedKind.class);
+  public Choice feed() {
+    return answer(Question.FEED);
   }
 
   /** What is minimised. */
@@ -58,8 +59,8 @@ public final class RunPlan {
   }
 
   /** How updates meet. */
-  public ExchangeKind exchange() {
-    return chosen(ExchangeKind.class);
+  public Choice exchange() {
+    return answer(Question.EXCHANGE);
   }
 
   /** Whether the plan has made that choice. */
@@ -77,8 +78,15 @@ public final class RunPlan {
     // PyTorch is this machine's choice, and the stages of others compute without it.
     List<Choice> ofOthers =
         choices.stream().map(c -> c == EngineKind.TORCH ? EngineKind.JAVA : c).toList();
-    return config.features().stages().count() != 1
-        && new RunPlan(config, facts, ofOthers).refusalOf(EngineKind.CHAIN).isEmpty();
+    return Extensions.all(PlanExtension.class).stream().anyMatch(other -> other.mayDivide(config))
+        && new RunPlan(config, facts, ofOthers).suitsChains();
+  }
+
+  /** Whether an extension can divide the model, and the other choices would go with that. */
+  public boolean suitsChains() {
+    return Extensions.first(PlanExtension.class, PlanExtension::divider)
+        .filter(engine -> refusalOf(engine).isEmpty())
+        .isPresent();
   }
 
   /** Why the run could not make that choice too; empty if it could. */

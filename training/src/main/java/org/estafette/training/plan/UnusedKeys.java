@@ -123,27 +123,6 @@ public final class UnusedKeys {
           new Rule("privacy.sampling", "privacy.epsilon", UnusedKeys::addsNoise),
           new Rule(
               "privacy.range", "privacy.secure-aggregation", c -> c.features().privacy().masked()),
-          new Rule("stages.layers", "stages", c -> c.features().stages().count() != 1),
-          new Rule("stages.schedule", "stages", c -> c.features().stages().count() != 1),
-          new Rule("stages.micro-batch", "stages", c -> c.features().stages().count() != 1),
-          new Rule("stages.activations", "stages", c -> c.features().stages().count() != 1),
-          new Rule("regions.", "--regions", c -> c.features().regions().servers()),
-          new Rule("paths.", "--paths", c -> c.features().paths().enabled()),
-          new Rule("paths.patience", "paths.servers", c -> c.features().paths().servers() > 0),
-          new Rule(
-              "shards.",
-              "no --paths, whose router makes the shards",
-              c -> !c.features().paths().enabled()),
-          new Rule(
-              "data.partition",
-              "no --paths, whose router makes the shards",
-              c -> !c.features().paths().enabled()),
-          new Rule(
-              "guard.outliers",
-              "no --paths, whose pushes differ by design",
-              c -> !c.features().paths().enabled()),
-          new Rule(
-              "simulation.stages.", "--stages with a number", c -> c.features().stages().fixed()),
           new Rule("gateway.host", "--invite", RunConfig::hasInvitation),
           new Rule("gateway.port", "--invite", RunConfig::hasInvitation),
           new Rule(

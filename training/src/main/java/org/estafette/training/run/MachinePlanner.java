@@ -11,7 +11,6 @@ import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.ModelSection;
-import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.engine.JavaEngine;
@@ -93,7 +92,8 @@ public final class MachinePlanner {
    */
   boolean lacksRoomForStash() {
     RunConfig config = plan.config();
-    if (!asksForStages() || !StagesSection.isStashChosen(config.settings())) {
+    if (!asksForStages()
+        || Extensions.all(RunExtension.class).stream().noneMatch(e -> e.canBeLeaner(config))) {
       return false;
     }
     return plan.othersCanJoin()
@@ -122,7 +122,7 @@ public final class MachinePlanner {
   }
 
   private boolean asksForStages() {
-    return placement.server() && plan.engine() == EngineKind.CHAIN;
+    return placement.server() && plan.engine().dividesModel();
   }
 
   private MemoryPlan whole(boolean remote) {
@@ -215,9 +215,7 @@ public final class MachinePlanner {
 
   /** For a run whose model does not fit whole, after all savings. */
   private MachinePlan asStage(MemoryPlan whole) {
-    if (plan.refusalOf(EngineKind.CHAIN).isPresent()
-        || placement.workers().count() == 0
-        || pipeline(plan, inputs.model()).isEmpty()) {
+    if (!plan.suitsChains() || placement.workers().count() == 0) {
       throw whole.refusal("");
     }
     RunSize wanted = whole.wanted();
@@ -233,8 +231,7 @@ public final class MachinePlanner {
     if (!missing.isEmpty()) {
       RunPlan inviting =
           Planner.plan(plan.config(), plan.facts().with(Circumstance.INVITATION, true));
-      boolean helps =
-          inviting.refusalOf(EngineKind.CHAIN).isEmpty() && stages(inviting, size).fits();
+      boolean helps = inviting.suitsChains() && stages(inviting, size).fits();
       throw whole.refusal(helps ? missing : "");
     }
     Pipeline.Fit stages = stages(plan, size);
@@ -259,15 +256,14 @@ public final class MachinePlanner {
     }
   }
 
-  private Pipeline chains(RunPlan tried, ConfiguredModel model) {
-    return pipeline(tried, model).orElseThrow(() -> Extensions.missing("--stages"));
-  }
-
   /** Also for a run that has not asked for any. They are only counted, so no host asks them. */
-  private Optional<Pipeline> pipeline(RunPlan tried, ConfiguredModel model) {
+  private Pipeline chains(RunPlan tried, ConfiguredModel model) {
+
     Supplier<WorkerNeed> none = () -> new WorkerNeed(0, 0, 0);
     return Extensions.first(
-        RunExtension.class, e -> e.pipeline(tried, inputs.feed(), model, inputs.devices(), none));
+            RunExtension.class,
+            e -> e.pipeline(tried, inputs.feed(), model, inputs.devices(), none))
+        .orElseThrow();
   }
 
   private MachinePlan withStages(RunSize size, Pipeline.Fit stages) {

@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.reward.RewardTask;
@@ -30,7 +29,6 @@ import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
-import org.estafette.training.feature.regions.HierarchicalExchange;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.machine.ConfiguredThreads;
@@ -43,10 +41,10 @@ import org.estafette.training.method.ConfiguredCodecs;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.RunSize;
 import org.estafette.training.plan.EngineKind;
+import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.FeedKind;
 import org.estafette.training.plan.Planner;
 import org.estafette.training.plan.RunPlan;
-import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
 
 /** Builds what a plan has chosen. It knows all engines and exchanges but those of extensions. */
@@ -127,8 +125,7 @@ public final class RunBuilder {
       Feed feed = inputs.feed();
       WorkerDevices devices = inputs.devices();
       ConfiguredModel model = model(inputs, config, size, notices, opened);
-      boolean streams =
-          plan.engine() == EngineKind.CHAIN || (machine != null && machine.streamsBase());
+      boolean streams = plan.engine().dividesModel() || (machine != null && machine.streamsBase());
       Engine engine =
           engine(
               new Engine.Setup(
@@ -236,16 +233,12 @@ public final class RunBuilder {
 
   static Engine engine(Engine.Setup setup, RunInputs inputs) {
     RunPlan plan = setup.plan();
-    if (!(plan.engine() instanceof EngineKind kind)) {
-      return extended(e -> e.engine(setup), plan.engine().terms().name());
+    Optional<Engine> own = Extensions.first(RunExtension.class, e -> e.engine(setup));
+    if (own.isPresent() || !(plan.engine() instanceof EngineKind kind)) {
+      return own.orElseThrow();
     }
     return switch (kind) {
-      case JAVA ->
-          plan.sharedModel() == SharedModelKind.MODULES
-              ? extended(e -> e.engine(setup), "--paths")
-              : new JavaEngine(setup);
-      // It validates, and the stages make the trainers.
-      case CHAIN -> new JavaEngine(setup);
+      case JAVA -> new JavaEngine(setup);
 
       case SCRIPT ->
           new ScriptEngine(
@@ -265,19 +258,14 @@ public final class RunBuilder {
   }
 
   private static Exchange exchange(Exchange.Setup setup) {
-    return switch (setup.plan().exchange()) {
-      case ASYNC, SYNC ->
-          setup.plan().sharedModel() == SharedModelKind.MODULES
-              ? extended(e -> e.exchange(setup), "--paths")
-              : new CentralExchange(setup);
-      case REGIONS -> new HierarchicalExchange(setup);
+    Optional<Exchange> own = Extensions.first(RunExtension.class, e -> e.exchange(setup));
+    if (own.isPresent() || !(setup.plan().exchange() instanceof ExchangeKind kind)) {
+      return own.orElseThrow();
+    }
+    return switch (kind) {
+      case ASYNC, SYNC -> new CentralExchange(setup);
       case PEERS -> new DecentralizedExchange(setup);
       case OWN -> new CustomExchange(setup);
     };
-  }
-
-  private static <T> T extended(Function<RunExtension, Optional<T>> part, String setting) {
-    return Extensions.first(RunExtension.class, part)
-        .orElseThrow(() -> Extensions.missing(setting));
   }
 }

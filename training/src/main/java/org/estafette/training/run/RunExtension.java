@@ -1,7 +1,12 @@
 package org.estafette.training.run;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.estafette.notice.Notice;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.feature.stages.Pipeline;
@@ -48,5 +53,37 @@ public interface RunExtension {
    */
   default SettledData settle(SettledData data, boolean begins) {
     return data;
+  }
+
+  /** Tells the user what a new run of that many steps has to expect of this extension. */
+  default void announce(RunConfig config, long steps, Consumer<Notice> notices) {}
+
+  /** Refuses to resume a run with settings that it cannot change to. */
+  default void checkResume(Supplier<RunConfig> before, RunConfig now) {}
+
+  /** Refuses a run that cannot start its {@code workers.count} workers itself. */
+  default void checkLocal(RunConfig config) {}
+
+  /** Refuses a node whose own settings do not suit the run. */
+  default void checkNode(RunConfig config) {}
+
+  /** Further options of {@code node} for the process of one of the run's own workers. */
+  default List<String> optionsOfWorker(RunConfig config, int worker) {
+    return List.of();
+  }
+
+  /** The keys of the servers that the run starts beside its workers, as {@code node --modules}. */
+  default List<String> localServers(RunConfig config) {
+    return List.of();
+  }
+
+  /** Whether tuning has chosen something of this extension that may give way to {@link #leaner}. */
+  default boolean canBeLeaner(RunConfig config) {
+    return false;
+  }
+
+  /** The settings, with what takes less memory in place of that choice. */
+  default Settings leaner(Settings found) {
+    return found;
   }
 }

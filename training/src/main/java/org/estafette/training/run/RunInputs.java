@@ -14,7 +14,6 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
-import org.estafette.training.feature.regions.RegionPlacement;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Datasets;
 import org.estafette.training.feed.Feed;
@@ -137,7 +136,9 @@ public final class RunInputs implements AutoCloseable {
                 processes,
                 once);
         if (use instanceof DataUse.New) {
-          RegionPlacement.cost(data.config(), inputs.feed.budget().steps()).ifPresent(once);
+          for (RunExtension extension : Extensions.all(RunExtension.class)) {
+            extension.announce(data.config(), inputs.feed.budget().steps(), once);
+          }
         }
         return inputs;
       } catch (RuntimeException e) {

@@ -30,6 +30,7 @@ import org.estafette.training.config.section.EvaluationSection;
 import org.estafette.training.config.section.RewardsSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.model.ChatSettings;
+import org.estafette.training.plan.Capability;
 import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +69,7 @@ public final class Scoring {
       int most,
       RewardProcess process,
       Consumer<Notice> notices) {
-    if (SharedModelKind.of(config) == SharedModelKind.MODULES) {
+    if (!SharedModelKind.of(config).offers(Capability.SINGLE_MODEL)) {
       throw new ConfigException(
           "--score with --paths (expected one model, such as a path that `checkpoint export --path"
               + " P` has written)");

@@ -6,6 +6,7 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Lease;
 import org.estafette.simulation.ChainTime;
+import org.estafette.training.config.RunConfig;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,14 @@ import org.jspecify.annotations.Nullable;
 public interface SimulatedChain extends AutoCloseable {
   /** The service. */
   interface Provider {
+    /**
+     * How many of the first workers are chains.
+     *
+     * @throws org.estafette.training.config.setting.ConfigException if the simulation cannot have
+     *     them
+     */
+    int chains(RunConfig config);
+
     /**
      * @param former the worker's last chain, whose surviving machines the new one has; it is closed
      *     already, and null for the first

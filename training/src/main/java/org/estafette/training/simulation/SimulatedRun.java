@@ -23,7 +23,6 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.algorithm.server.encoding.EncodingServer;
-import org.estafette.algorithm.server.region.RegionWorker;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.fault.FaultPlan;
@@ -51,8 +50,6 @@ import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.config.section.SimulationSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.DecentralizedExchange;
-import org.estafette.training.feature.regions.ConfiguredRegions;
-import org.estafette.training.feature.regions.SimulatedRegions;
 import org.estafette.training.method.ConfiguredFaults;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.monitor.Line;
@@ -93,12 +90,9 @@ public final class SimulatedRun implements AutoCloseable {
   /** A worker's replacement inherits the state of its codec. */
   private final @Nullable PushEncoder[] encoders;
 
-  private final SimulatedRegions places;
+  private final @Nullable SimulatedGroups groups;
 
-  /** Creates the regional servers; null if there are none. */
-  private final @Nullable ConfiguredRegions regions;
-
-  /** Slots of the regions' servers, which come before the workers'. */
+  /** Slots of the groups' servers, which come before the workers'. */
   private final int servers;
 
   /** They join, and have the slots after the run's own workers. */
@@ -130,7 +124,7 @@ public final class SimulatedRun implements AutoCloseable {
    *
    * @param monitor receives the decisions of the server or, without one, of the workers
    * @throws IllegalArgumentException if a fault names the server in a run without one
-   * @throws ConfigException if this run cannot have its regions, its nodes or its lines
+   * @throws ConfigException if this run cannot have its groups, its nodes or its lines
    */
   public SimulatedRun(RunParts parts, RunMonitor monitor) {
     this(parts, monitor, null, HistoryListener.NONE);
@@ -169,25 +163,28 @@ public final class SimulatedRun implements AutoCloseable {
     this.config = parts.config();
     this.ownMailbox = ConfiguredMailbox.hasOwnMethod(config);
     this.history = history;
-    this.chains = new SimulatedChain[config.simulation().stages().chains()];
+    this.chains =
+        new SimulatedChain
+            [Extensions.all(SimulatedChain.Provider.class).stream()
+                .mapToInt(p -> p.chains(config))
+                .sum()];
     this.parts = parts;
     this.monitor = monitor;
     this.faults = ConfiguredFaults.plan(config);
-    this.places =
-        new SimulatedRegions(parts.exchange().setup(), chains.length > 0, !faults.isEmpty());
-    this.regions = places.servers();
-    this.servers = places.serverSlots();
+    this.groups =
+        Extensions.first(
+                SimulatedGroups.Provider.class,
+                other ->
+                    other.groups(parts.exchange().setup(), chains.length > 0, !faults.isEmpty()))
+            .orElse(null);
+    this.servers = groups == null ? 0 : groups.serverSlots();
     this.nodes = config.simulation().nodes();
-    if (!nodes.isEmpty() && (places.count() > 1 || regions != null)) {
-      throw new ConfigException(
-          "estafette.simulation.nodes in a run with regions (expected a single server, which the"
-              + " nodes join; use workers.count instead)");
-    }
+
     long standsFor = config.simulation().parameters();
     this.scale = standsFor == 0 ? 1 : (double) standsFor / parts.model().layout().length();
     SimulationPlan.Lines given = config.simulation().lines();
     this.lines = given == null ? null : given.scaledDown(scale);
-    checkLines(config, places);
+
     this.pool =
         VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
     this.validator =
@@ -213,32 +210,6 @@ public final class SimulatedRun implements AutoCloseable {
                 plan(), this::peer, pool::lease, peers, HistoryListener.NONE, monitor::fault);
   }
 
-  private static void checkLines(RunConfig config, SimulatedRegions places) {
-    if (config.simulation().parameters() > 0
-        && (places.count() > 1
-            || places.servers() != null
-            || config.simulation().stages().chains() > 0)) {
-      throw new ConfigException(
-          "estafette.simulation.parameters in a run with regions or stages (expected 0 there, since"
-              + " their processor time has not been measured; scale the bandwidths instead)");
-    }
-    if (config.simulation().lines() == null) {
-      return;
-    }
-    if (places.count() > 1 || places.servers() != null) {
-      throw new ConfigException(
-          "estafette.simulation.lines in a run with regions (expected only one of the two: the"
-              + " machines of a region reach each other without their lines; set"
-              + " simulation.bandwidth for the links between regions instead)");
-    }
-    if (config.simulation().stages().chains() > 0) {
-      throw new ConfigException(
-          "estafette.simulation.lines, or a node's upload or download, in a run with stages"
-              + " (expected only one of the two: a chain's machines have lines of their own; set"
-              + " simulation.stages.bandwidths and simulation.bandwidth instead)");
-    }
-  }
-
   private Server newServer() {
     Server server = parts.servers().newServer(RUN, parts.model().initialParameters(), key(-1, 0));
     IntStream.range(0, config.workers().count())
@@ -258,9 +229,9 @@ public final class SimulatedRun implements AutoCloseable {
         plan(),
         new SimulatedServerParts(
             () ->
-                regions == null
+                groups == null || servers == 0
                     ? newServer()
-                    : regions.globalServer(RUN, parts.model().initialParameters()),
+                    : groups.mainServer(RUN, parts.model().initialParameters()),
             ConfiguredMailbox.create(config),
             config.simulation().serverSeconds(),
             faults.isEmpty()
@@ -317,9 +288,7 @@ public final class SimulatedRun implements AutoCloseable {
   private Links links() {
     SimulationSection s = config.simulation();
     Link link = link(s.latency(), s.bandwidth());
-    return places.count() == 1
-        ? (from, to) -> between(from, to, link)
-        : (from, to) -> places.of(from) == places.of(to) ? Link.INSTANT : link;
+    return groups == null ? (from, to) -> between(from, to, link) : groups.links(link);
   }
 
   private SimulationPlan plan() {
@@ -374,20 +343,15 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private SimulatedWorkerParts<ServerWorker> participant(int slot, int incarnation) {
-    if (regions == null) {
+    if (groups == null || servers == 0) {
       return worker(slot, incarnation);
     }
     if (slot >= servers) {
       SimulatedWorkerParts<ServerWorker> worker = worker(slot - servers, incarnation);
       return new SimulatedWorkerParts<>(
-          new RegionWorker(worker.participant(), PeerId.worker(places.of(slot))),
-          worker.trainer(),
-          worker.stepTime());
+          groups.redirect(worker.participant(), slot), worker.trainer(), worker.stepTime());
     }
-    return new SimulatedWorkerParts<>(
-        regions.region(RUN, slot, Double.POSITIVE_INFINITY, encoder(slot)),
-        new NoTrainer(parts.model().layout().length()),
-        StepTime.constant(1));
+    return groups.server(RUN, slot, encoder(slot));
   }
 
   private SimulatedWorkerParts<ServerWorker> worker(int slot, int incarnation) {
@@ -399,8 +363,8 @@ public final class SimulatedRun implements AutoCloseable {
       // As a real worker does, it waits for the tensors too, or copies would fill its line.
       timeout += 2.0 * Float.BYTES * parts.model().layout().length() / lines.toServerAndBack(slot);
     }
-    // Within a region, links are fast.
-    PushEncoder encoder = regions == null ? encoder(slot) : null;
+    // Within a group, links are fast.
+    PushEncoder encoder = servers == 0 ? encoder(slot) : null;
     if (slot < chains.length) {
       SimulatedChain chain = chain(slot, incarnation, encoder);
       return new SimulatedWorkerParts<>(
@@ -430,9 +394,8 @@ public final class SimulatedRun implements AutoCloseable {
       former.close();
     }
     SimulatedChain chain =
-        Extensions.all(SimulatedChain.Provider.class).stream()
-            .findFirst()
-            .orElseThrow(() -> Extensions.missing("--stages"))
+        Extensions.all(SimulatedChain.Provider.class)
+            .getFirst()
             .of(parts, former, slot, incarnation, encoder, pool::lease);
     chains[slot] = chain;
     if (former != null && !former.division().equals(chain.division())) {
@@ -704,7 +667,7 @@ public final class SimulatedRun implements AutoCloseable {
         || overlapped
         || config.exchange().overlap() == ExchangeSection.Overlap.ON
         || parts.plan().has(Privacy.MASKS)
-        || regions != null
+        || servers > 0
         || ownMailbox
         || simulator instanceof PeerSimulator;
   }

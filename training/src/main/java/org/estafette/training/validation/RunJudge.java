@@ -16,10 +16,8 @@ import org.estafette.training.monitor.LossWatch;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.WorkGaps;
 import org.estafette.training.plan.EngineKind;
-import org.estafette.training.plan.ExchangeKind;
 import org.estafette.training.plan.FeedKind;
 import org.estafette.training.plan.Privacy;
-import org.estafette.training.plan.Refinement;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.summary.DiscardedWork;
 import org.estafette.training.record.summary.Exchanges;
@@ -227,11 +225,8 @@ public final class RunJudge {
           kept,
           counted);
     }
-    if (hasRegions() && counted > 0) {
-      add(
-          FindingKind.STEPS_MISSING,
-          "The count includes the steps that regions took while their pushes were in flight, which"
-              + " stay in their own models. A higher regions.pushes lowers their share.");
+    if (counted > 0) {
+      surplusSteps().forEach(why -> add(FindingKind.STEPS_MISSING, "%s", why));
     }
     WorkGaps.Lasting lasting = gaps.lasting();
     if (lasting.divergedSteps() > 0) {
@@ -270,8 +265,10 @@ public final class RunJudge {
     }
   }
 
-  private boolean hasRegions() {
-    return parts.plan().has(ExchangeKind.REGIONS) || parts.plan().has(Refinement.SIMULATED_REGIONS);
+  private List<String> surplusSteps() {
+    return parts.plan().choices().stream()
+        .flatMap(choice -> choice.surplusSteps().stream())
+        .toList();
   }
 
   private void data() {
@@ -354,7 +351,9 @@ public final class RunJudge {
 
   /** An unused shard matters if shards differ, or if the run was long enough for all the data. */
   private void shards() {
-    if (parts.plan().feed() != FeedKind.SHARDS || hasRegions() || end.start().tokensBefore() > 0) {
+    if (parts.plan().feed() != FeedKind.SHARDS
+        || !surplusSteps().isEmpty()
+        || end.start().tokensBefore() > 0) {
       return;
     }
     int all = parts.feed().shards();

@@ -152,8 +152,6 @@ final class ConfigReaderTest {
         "strategy | fast | one of async, sync",
         "grace.quorum | 3 | 0 … 2",
         "grace.together | 2 | grace.quorum >= 1",
-        "simulation.regions.count | 3 | 1 … 2",
-        "regions.momentum | 1 | < 1",
         "local-steps.least | 21 | 1 … 20",
         "local-steps.dynamic | 3 | true or false",
         "staleness.max | -1 | a whole number >= 0",

@@ -24,8 +24,10 @@ final class MissingExtensionsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "stages.count, 2, --stages",
-    "paths.modules, 2, --paths",
+    "stages.count, 2, stages.count",
+    "paths.modules, 2, paths.modules",
+    "regions.names, [eu], regions.names",
+    "regions.pushes, 4, regions.pushes",
     "core.layers, 1, core.layers",
     "privacy.secure-aggregation, true, privacy.secure-aggregation",
     "privacy.personal, [ln_f], privacy.personal"

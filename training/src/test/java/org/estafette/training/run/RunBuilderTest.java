@@ -269,7 +269,13 @@ final class RunBuilderTest {
         ConfigReader.read(
             null,
             TinyRuns.settings(
-                TinyRuns.text(dir), "stages.count", "2", "strategy", "gossip", "epochs", "auto"));
+                TinyRuns.text(dir),
+                "exchange.on-device",
+                "true",
+                "engine",
+                "torch",
+                "epochs",
+                "auto"));
     assertThat(Planner.refusals(config, Facts.NONE)).isNotEmpty();
     assertThat(Datasets.open(config, ReadProgress.NONE, _ -> {}).shardTokens(0)).isPositive();
   }

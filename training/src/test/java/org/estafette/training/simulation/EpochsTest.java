@@ -70,7 +70,6 @@ final class EpochsTest {
         "strategy=async",
         "strategy=async local-steps.schedule=by-cost grace.window=auto",
         "strategy=async exchange.overlap=true simulation.latency=1s",
-        "strategy=async simulation.regions.count=2",
         "strategy=async staleness.max=2",
         "strategy=sync",
         "strategy=sync local-steps.schedule=by-cost data.order=short-first data.pack-tokens=8"
@@ -225,8 +224,6 @@ final class EpochsTest {
         "epochs=0 | above 0",
         "epochs=1 shards.count=3 | shards.count = 3 with epochs",
         "epochs=1 data.partition=dirichlet | data.partition = dirichlet with epochs",
-        "epochs=1 workers.count=4 simulation.regions.count=2 simulation.regions.servers=true | a"
-            + " region trains on",
         "data.partition=by-source | examples have none",
         "data.kind=mixture data.mixture=local-methods model.kind=mlp data.order=short-first |"
             + " equally long",

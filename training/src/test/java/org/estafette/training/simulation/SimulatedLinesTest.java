@@ -190,8 +190,6 @@ final class SimulatedLinesTest {
         "@first-beside=true simulation.nodes=[{bandwidth:1}] | give the node an upload",
         "simulation.nodes=[{upload:1,bandwidth:1}] | give the node an upload",
         "simulation.nodes=[{download:-1}] | upload or download = bytes per second >= 0",
-        "@upload=1 simulation.regions.count=2 | simulation.lines in a run with regions",
-        "@upload=1 model.gpt.layers=2 stages.count=2 | in a run with stages"
       })
   void shouldRefuseWhatContradictsLines(String settings, String advice) {
     assertThatThrownBy(() -> run(settings))

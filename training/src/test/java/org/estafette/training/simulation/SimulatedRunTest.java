@@ -186,18 +186,6 @@ final class SimulatedRunTest {
     }
     assertThatThrownBy(() -> TinyRuns.parts(text, "simulation.nodes", "[{ sped = 1 }]"))
         .hasMessageContaining("simulation.nodes");
-    try (RunParts parts =
-        TinyRuns.parts(
-            text,
-            "simulation.regions.count",
-            "2",
-            "workers.count",
-            "2",
-            "simulation.nodes",
-            nodes)) {
-      assertThatThrownBy(() -> new SimulatedRun(parts, monitor))
-          .hasMessageContaining("simulation.nodes in a run with regions");
-    }
   }
 
   @Test

@@ -8,7 +8,6 @@ import org.estafette.training.config.section.FeatureSections;
 final class AsksTheFlags {
   List<Object> flags(RunConfig config) {
     FeatureSections all = config.features();
-    return List.of(
-        all.stages(), all.paths(), all.regions(), all.privacy(), config.model().external());
+    return List.of(all.privacy(), config.model().external());
   }
 }

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
-import org.estafette.actor.host.ModuleHosts;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.path.ModuleStore;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * the run writes a checkpoint, and divides the modules anew. After a failover of the coordinator,
  * the successor fills the servers from the newest checkpoint.
  */
-public final class ModuleServers implements ModuleHosts {
+final class ModuleServers {
   /** Seconds without an answer after which the run's status says so. */
   private static final int NOTICED = 3;
 
@@ -60,7 +60,7 @@ public final class ModuleServers implements ModuleHosts {
    * @param changed is called on any thread when a server has joined, is lost or wants to leave
    * @param stalled is told on any thread who does not answer, and "" when that is over
    */
-  public ModuleServers(
+  ModuleServers(
       Hosts hosts,
       ModulePlacement placement,
       int wanted,
@@ -73,25 +73,25 @@ public final class ModuleServers implements ModuleHosts {
     this.stalled = stalled;
   }
 
-  @Override
-  public void start() {
+  /** Lets servers join. */
+  void start() {
     hosts.subscribe(HostPurpose.MODULES, new Events());
   }
 
-  @Override
-  public synchronized List<String> news() {
+  /** What has happened since the last call, for users. */
+  synchronized List<String> news() {
     List<String> lines = List.copyOf(news);
     news.clear();
     return lines;
   }
 
-  @Override
-  public synchronized boolean complete() {
+  /** Whether as many servers are there as the run wants. */
+  synchronized boolean complete() {
     return staying().size() >= wanted;
   }
 
-  @Override
-  public Optional<Places> place() {
+  /** Where the modules would go now; empty if they do not fit. */
+  Optional<Places> place() {
     return map().map(map -> new Places(map.lines(), () -> open(map)));
   }
 
@@ -103,8 +103,8 @@ public final class ModuleServers implements ModuleHosts {
     return present.values().stream().filter(server -> !leaving.contains(server)).toList();
   }
 
-  @Override
-  public synchronized String missing() {
+  /** What the run waits for, if it cannot {@link #place} the modules or wants more servers. */
+  synchronized String missing() {
     List<HostInfo> servers = staying();
     String need = Sizes.bytes(ConfiguredModules.largestShare(placement, wanted));
     if (servers.size() < wanted) {
@@ -138,13 +138,13 @@ public final class ModuleServers implements ModuleHosts {
     return store;
   }
 
-  @Override
-  public synchronized boolean intact() {
+  /** Whether the store is open, and none of its servers is lost. */
+  synchronized boolean intact() {
     return open != null;
   }
 
-  @Override
-  public synchronized boolean shouldMove() {
+  /** Whether one of the store's servers wants to leave, or more of those wanted could share it. */
+  synchronized boolean shouldMove() {
     if (open == null) {
       return false;
     }
@@ -155,8 +155,8 @@ public final class ModuleServers implements ModuleHosts {
             && map().filter(map -> map.held().size() > used).isPresent());
   }
 
-  @Override
-  public synchronized void lose(String why) {
+  /** Gives the store up, whose calls then fail for this reason, and lets those go that want to. */
+  synchronized void lose(String why) {
     if (open != null) {
       open.store().lose(why);
       open = null;
@@ -290,4 +290,12 @@ public final class ModuleServers implements ModuleHosts {
       lose("the run has ended");
     }
   }
+
+  /**
+   * Where the modules would go.
+   *
+   * @param lines describe that to users
+   * @param open gives the servers their modules, still without values; any earlier store is lost
+   */
+  record Places(List<String> lines, Supplier<ModuleStore> open) {}
 }

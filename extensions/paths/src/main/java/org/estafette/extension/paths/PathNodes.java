@@ -1,24 +1,21 @@
 package org.estafette.extension.paths;
 
 import com.google.auto.service.AutoService;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.estafette.actor.cluster.NodeExtension;
 import org.estafette.actor.cluster.NodeWork;
-import org.estafette.actor.host.Hosts;
-import org.estafette.actor.host.ModuleHosts;
+import org.estafette.actor.module.ModuleDriver;
 import org.estafette.actor.module.ModuleHost;
-import org.estafette.actor.module.ModuleServers;
-import org.estafette.algorithm.path.modules.ModulePlacement;
+import org.estafette.actor.server.ModelSource;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.feature.paths.ConfiguredModules;
 import org.estafette.training.feature.paths.PathExchange;
-import org.estafette.training.plan.SharedModelKind;
+import org.estafette.training.feature.paths.PathsSection;
 
 /** Makes nodes module servers, and starts those that the coordinator has itself. */
-@AutoService({NodeExtension.class, ModuleHosts.Provider.class})
-public final class PathNodes implements NodeExtension, ModuleHosts.Provider {
+@AutoService({NodeExtension.class, ModelSource.Provider.class})
+public final class PathNodes implements NodeExtension, ModelSource.Provider {
   @Override
   public Optional<NodeWork> insteadOfWorkers(Joining node) {
     return node.plan().offer().modules()
@@ -33,11 +30,12 @@ public final class PathNodes implements NodeExtension, ModuleHosts.Provider {
       return;
     }
     RunConfig config = local.parts().config();
-    int servers = SharedModelKind.localServers(config);
-    for (int i = 0; i < servers; i++) {
+    List<String> keys = PathsSection.localServers(config);
+    int servers = keys.size();
+    for (String key : keys) {
       long share = ConfiguredModules.largestShare(exchange.paths().placement(), servers);
       long room = Math.max(share, ConfiguredModules.room(config) / servers);
-      String key = SharedModelKind.localServerKey(i);
+
       var _ =
           ModuleHost.start(
                   local.guardian().getSystem(),
@@ -52,9 +50,9 @@ public final class PathNodes implements NodeExtension, ModuleHosts.Provider {
   }
 
   @Override
-  public ModuleHosts of(
-      Hosts hosts, ModuleExchange exchange, Runnable changed, Consumer<String> stalled) {
-    ModulePlacement placement = ((PathExchange) exchange).paths().placement();
-    return new ModuleServers(hosts, placement, exchange.servers(), changed, stalled);
+  public Optional<ModelSource> source(ModelSource.Setup setup) {
+    return setup.actor().parts().exchange() instanceof PathExchange paths && paths.servers() > 0
+        ? Optional.of(new ModuleDriver(setup, paths))
+        : Optional.empty();
   }
 }

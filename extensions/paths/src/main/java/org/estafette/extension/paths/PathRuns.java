@@ -1,15 +1,18 @@
 package org.estafette.extension.paths;
 
 import com.google.auto.service.AutoService;
+import java.util.List;
 import java.util.Optional;
+import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.exchange.Exchange;
+import org.estafette.training.feature.paths.PathChoice;
 import org.estafette.training.feature.paths.PathEngine;
 import org.estafette.training.feature.paths.PathExchange;
+import org.estafette.training.feature.paths.PathsSection;
 import org.estafette.training.feature.paths.RoutedData;
 import org.estafette.training.feed.SettledData;
 import org.estafette.training.plan.RunPlan;
-import org.estafette.training.plan.SharedModelKind;
 import org.estafette.training.run.RunExtension;
 
 /** The parts of a run with paths: its routed data, its engine and its exchange. */
@@ -30,7 +33,12 @@ public final class PathRuns implements RunExtension {
     return hasPaths(setup.plan()) ? Optional.of(new PathExchange(setup)) : Optional.empty();
   }
 
+  @Override
+  public List<String> localServers(RunConfig config) {
+    return PathsSection.localServers(config);
+  }
+
   private static boolean hasPaths(RunPlan plan) {
-    return plan.sharedModel() == SharedModelKind.MODULES;
+    return plan.has(PathChoice.MODULES);
   }
 }

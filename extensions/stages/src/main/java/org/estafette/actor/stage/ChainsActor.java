@@ -26,13 +26,13 @@ import org.estafette.actor.worker.WorkerListener;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.stage.ChainLostException;
 import org.estafette.algorithm.stage.chain.ChainPlan;
 import org.estafette.algorithm.stage.chain.LayerPlacement;
+import org.estafette.algorithm.train.ChainLostException;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.feature.stages.parts.Boundaries;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
+import org.estafette.training.feature.stages.parts.StagesSection;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.PlainText;
@@ -100,7 +100,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
 
   /** Most runs never see a stage host, so nothing is prepared before the first one comes. */
   static Behavior<Message> create(Chains owner, Chains.Setup setup) {
-    if (setup.parts().config().features().stages().fixed()) {
+    if (StagesSection.of(setup.parts().config()).fixed()) {
       return awake(owner, setup, null);
     }
     return Behaviors.receive(Message.class)
@@ -135,7 +135,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     this.owner = owner;
     this.setup = setup;
     this.hosts = setup.hosts();
-    this.wanted = setup.parts().config().features().stages();
+    this.wanted = StagesSection.of(setup.parts().config());
     this.stages = ConfiguredStages.of(setup.parts().stages());
     this.timers = timers;
     this.later = task -> self.tell(new Task(task));

@@ -31,6 +31,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.stages.parts.ChainMachines;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
 import org.estafette.training.feature.stages.parts.StageParts;
+import org.estafette.training.feature.stages.parts.StagesSection;
 import org.estafette.training.simulation.SimulatedChain;
 import org.jspecify.annotations.Nullable;
 
@@ -158,7 +159,7 @@ final class ChainSimulation implements SimulatedChain {
                 s,
                 plan.stages().get(s).layers(),
                 s == plan.size() - 1 ? " and the output" : "",
-                config.simulation().stages().speeds().get(plan.host(s) - 1),
+                StagesSection.of(config).simulated().speeds().get(plan.host(s) - 1),
                 s == plan.size() - 1 ? "" : link(s)))
         .toList();
   }

@@ -32,7 +32,7 @@ record JoinedStage(
     boolean ownDriver) {
   /** Empty if the node is to try whole-model workers. It has then fetched nothing. */
   Optional<NodeWork> ifNeeded() {
-    if (EngineKind.of(config) == EngineKind.CHAIN) {
+    if (EngineKind.of(config).dividesModel()) {
       checkCount();
       return Optional.of(open(files().orElseThrow(() -> ChainSettings.undivided(config))));
     }

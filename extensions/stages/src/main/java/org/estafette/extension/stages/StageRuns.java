@@ -1,13 +1,20 @@
 package org.estafette.extension.stages;
 
 import com.google.auto.service.AutoService;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.memory.Lease;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.engine.Engine;
+import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feature.stages.parts.ChainMachines;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
+import org.estafette.training.feature.stages.parts.StagesSection;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.memory.WorkerNeed;
@@ -45,5 +52,46 @@ public final class StageRuns implements RunExtension, SimulatedChain.Provider {
             ? last.survivors()
             : ChainMachines.of(parts.config(), stages.costs(), slot);
     return new ChainSimulation(stages, machines, slot, incarnation, encoder, leases);
+  }
+
+  @Override
+  public int chains(RunConfig config) {
+    int chains = StagesSection.of(config).simulated().chains();
+    if (config.simulation().parameters() > 0 && chains > 0) {
+      throw new ConfigException(
+          "estafette.simulation.parameters in a run with stages (expected 0 there, since"
+              + " their processor time has not been measured; scale the bandwidths instead)");
+    }
+    if (config.simulation().lines() != null && chains > 0) {
+      throw new ConfigException(
+          "estafette.simulation.lines, or a node's upload or download, in a run with stages"
+              + " (expected only one of the two: a chain's machines have lines of their own; set"
+              + " simulation.stages.bandwidths and simulation.bandwidth instead)");
+    }
+    return chains;
+  }
+
+  /** It validates, and the stages make the trainers. */
+  @Override
+  public Optional<Engine> engine(Engine.Setup setup) {
+    return setup.plan().engine().dividesModel()
+        ? Optional.of(new JavaEngine(setup))
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean canBeLeaner(RunConfig config) {
+    return StagesSection.isStashChosen(config.settings());
+  }
+
+  @Override
+  public Settings leaner(Settings found) {
+    return found.withDerived(
+        "stages.schedule", "flush", "stages.schedule = stash may need too much memory");
+  }
+
+  @Override
+  public List<String> optionsOfWorker(RunConfig config, int worker) {
+    return List.of("--stages", "1");
   }
 }

@@ -10,7 +10,7 @@ import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.chain.LayerCosts;
 import org.estafette.algorithm.stage.chain.LayerPlacement;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.section.StagesSection;
+import org.estafette.training.feature.stages.parts.StagesSection;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -102,7 +102,7 @@ final class ChainRosterTest {
   }
 
   private static StagesSection wanted(String key, String value) {
-    return ConfigReader.read(null, Map.of(key, value)).features().stages();
+    return ConfigReader.read(null, Map.of(key, value)).section(StagesSection.class);
   }
 
   private static final class Play {

@@ -18,10 +18,10 @@ import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.reference.Resumed;
 import org.estafette.training.config.section.ExchangeSection;
-import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
+import org.estafette.training.feature.stages.parts.StagesSection;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.machine.WorkerChoice;
 import org.junit.jupiter.api.Test;
@@ -75,11 +75,14 @@ class StageSettingsTest {
   @Test
   void layersByHandGiveTheNumberOfStages() {
     RunConfig config = ConfigReader.read(null, Map.of("stages.layers", "[3, 1]"));
-    assertThat(config.features().stages().count()).isEqualTo(2);
-    assertThat(config.features().stages().layers())
+    assertThat(StagesSection.of(config).count()).isEqualTo(2);
+    assertThat(StagesSection.of(config).layers())
         .containsExactly(new LayerRange(0, 3), new LayerRange(3, 4));
     assertThat(
-            config.with(ConfigReader.set(Map.of("stages.count", "1"))).features().stages().fixed())
+            config
+                .with(ConfigReader.set(Map.of("stages.count", "1")))
+                .section(StagesSection.class)
+                .fixed())
         .isFalse();
   }
 
@@ -109,7 +112,7 @@ class StageSettingsTest {
   }
 
   private static String pipeline(RunConfig config) {
-    StagesSection stages = config.features().stages();
+    StagesSection stages = StagesSection.of(config);
     return stages.schedule().name() + " " + stages.microBatch() + " " + config.localSteps().count();
   }
 
@@ -134,7 +137,7 @@ class StageSettingsTest {
     RunConfig node = ConfigReader.joined(ConfigWriter.renderForNodes(config), Settings.NONE);
 
     assertThat(pipeline(config)).isEqualTo(expected);
-    assertThat(node.features().stages()).isEqualTo(config.features().stages());
+    assertThat(StagesSection.of(node)).isEqualTo(StagesSection.of(config));
   }
 
   /** A fine-tune whose steps are one sequence, in a chain that nodes can join. */
@@ -153,7 +156,7 @@ class StageSettingsTest {
         RunParts flushed = invited("stages.schedule", "flush");
         RunParts whole = invited("stages.micro-batch", "1")) {
       ConfiguredStages stages = ConfiguredStages.of(tuned.stages());
-      assertThat(tuned.config().features().stages().schedule().name()).isEqualTo("stash");
+      assertThat(StagesSection.of(tuned.config()).schedule().name()).isEqualTo("stash");
       assertThat(stages.plan(1, members(2, 5), false).microBatches()).isEqualTo(1);
       assertThat(stages.plan(1, members(2, 5), true).microBatches()).isGreaterThan(2);
       assertThat(ConfiguredStages.of(whole.stages()).plan(1, members(2, 5), true).microBatches())

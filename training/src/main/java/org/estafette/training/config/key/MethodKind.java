@@ -39,7 +39,6 @@ import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.AggregationProvider;
 import org.estafette.algorithm.schedule.LearningRateProvider;
-import org.estafette.algorithm.stage.ScheduleProvider;
 import org.estafette.algorithm.train.DataTransformProvider;
 import org.estafette.algorithm.train.GradientSource;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
@@ -150,15 +149,11 @@ public final class MethodKind<P extends MethodProvider> {
           ShardChoiceProvider.class,
           new Alternative<>(ShardChoice.class, choice -> options -> choice));
 
-  /** Schedules of stages: in which order each makes its passes and updates. */
-  public static final MethodKind<ScheduleProvider> STAGE_SCHEDULE =
-      new MethodKind<>("stages.schedule", ScheduleProvider.class);
-
   /** Mailbox policies. Unlike other methods, each has its own section of options. */
   public static final Methods<MailboxProvider> MAILBOXES = Methods.of(MailboxProvider.class);
 
-  /** All kinds. */
-  public static final List<MethodKind<?>> ALL =
+  /** The kinds of the core; {@code DeclaredKeys.KINDS} has those of extensions too. */
+  public static final List<MethodKind<?>> OF_CORE =
       List.of(
           OUTER,
           AGGREGATION,
@@ -177,8 +172,7 @@ public final class MethodKind<P extends MethodProvider> {
           PARTITION,
           ORDER,
           TRANSFORM,
-          SHARD_CHOICE,
-          STAGE_SCHEDULE);
+          SHARD_CHOICE);
 
   /**
    * Another interface that users' classes may implement.
@@ -208,6 +202,11 @@ public final class MethodKind<P extends MethodProvider> {
     this.type = type;
     this.methods = methods;
     this.alternatives = List.of(alternatives);
+  }
+
+  /** A kind that an extension adds. */
+  public static <P extends MethodProvider> MethodKind<P> of(String key, Class<P> type) {
+    return new MethodKind<>(key, type);
   }
 
   /** The key that names the method, without {@code estafette.}, such as {@code outer.rule}. */
@@ -247,8 +246,9 @@ public final class MethodKind<P extends MethodProvider> {
    *
    * @param typed whether this machine's user has set a key, who may name any class
    */
-  public static void refuseBuiltInClasses(Config config, Predicate<String> typed) {
-    for (MethodKind<?> kind : ALL) {
+  public static void refuseBuiltInClasses(
+      List<MethodKind<?>> kinds, Config config, Predicate<String> typed) {
+    for (MethodKind<?> kind : kinds) {
       String written = config.getString("estafette." + kind.key);
       for (MethodProvider method : kind.methods.all()) {
         if (written.startsWith("org.estafette.")

@@ -18,4 +18,29 @@ public interface SectionProvider {
   default List<String> aboutWorkers() {
     return List.of();
   }
+
+  /** The number of shards, given the number that the run would have without this extension. */
+  default int shards(SectionReader values, int usual) {
+    return usual;
+  }
+
+  /** What it adds to the short name of the run's strategy, beginning with a comma. */
+  default String inWords(SectionReader values) {
+    return "";
+  }
+
+  /** The keys that, once they are changed, give certain members a part that no other can take. */
+  default List<String> aboutMachines() {
+    return List.of();
+  }
+
+  /** The kinds of methods that its keys choose. */
+  default List<MethodKind<?>> kinds() {
+    return List.of();
+  }
+
+  /** Whether the run sends more than its model, whose size then says nothing of the streams. */
+  default boolean sendsOtherTensors(SectionReader values) {
+    return false;
+  }
 }

@@ -20,7 +20,7 @@ public final class ChosenMethods {
    */
   public static Settings underOwnNames(Settings given, Config methods) {
     Settings all = given;
-    for (MethodKind<?> kind : MethodKind.ALL) {
+    for (MethodKind<?> kind : DeclaredKeys.KINDS) {
       for (Option<?> option : options(kind, methods)) {
         if (option.scope().isPresent()) {
           String last = option.name().substring(option.name().lastIndexOf('.') + 1);

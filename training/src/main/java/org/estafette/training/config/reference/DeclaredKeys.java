@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.Option;
 import org.estafette.training.config.key.Extensions;
@@ -30,18 +31,15 @@ import org.estafette.training.config.section.MailboxSection;
 import org.estafette.training.config.section.ManagementSection;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.section.OuterSection;
-import org.estafette.training.config.section.PathsSection;
 import org.estafette.training.config.section.PeersSection;
 import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.section.Processors;
-import org.estafette.training.config.section.RegionsSection;
 import org.estafette.training.config.section.RewardsSection;
 import org.estafette.training.config.section.RunKeys;
 import org.estafette.training.config.section.ScheduleSection;
 import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.config.section.ShardsSection;
 import org.estafette.training.config.section.SimulationSection;
-import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.config.section.StalenessSection;
 import org.estafette.training.config.section.TopologySection;
 import org.estafette.training.config.section.WorkersSection;
@@ -72,9 +70,6 @@ public final class DeclaredKeys {
           .include(RewardsSection.KEYS)
           .include(ScheduleSection.KEYS)
           .include(ModelSection.KEYS)
-          .include(StagesSection.KEYS)
-          .include(PathsSection.KEYS)
-          .include(RegionsSection.KEYS)
           .include(DataSection.KEYS)
           .include(FilesSection.KEYS)
           .include(MailboxSection.KEYS)
@@ -92,6 +87,14 @@ public final class DeclaredKeys {
 
   /** All keys but the options of methods. */
   public static final Keys OF_SECTIONS = withExtensions();
+
+  /** All kinds of methods. */
+  public static final List<MethodKind<?>> KINDS =
+      Stream.concat(
+              MethodKind.OF_CORE.stream(),
+              Extensions.all(SectionProvider.class).stream()
+                  .flatMap(extension -> extension.kinds().stream()))
+          .toList();
 
   private DeclaredKeys() {}
 
@@ -114,7 +117,7 @@ public final class DeclaredKeys {
    */
   public static boolean accepts(String key, String value) {
     List<Option<?>> declared = new ArrayList<>(OF_SECTIONS.options());
-    for (MethodKind<?> kind : MethodKind.ALL) {
+    for (MethodKind<?> kind : KINDS) {
       kind.options(OF_SECTIONS)
           .values()
           .forEach(
@@ -131,7 +134,7 @@ public final class DeclaredKeys {
    * @param all the section {@code estafette}
    */
   public static @Nullable String neededBy(String key, Config all) {
-    return MethodKind.ALL.stream()
+    return KINDS.stream()
         .flatMap(kind -> choiceFor(kind, key, all).stream())
         .findFirst()
         .orElse(null);

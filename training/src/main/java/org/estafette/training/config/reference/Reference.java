@@ -35,7 +35,7 @@ public final class Reference {
 
   private static Keys withMethods() {
     Keys keys = new Keys().include(DeclaredKeys.OF_SECTIONS);
-    for (MethodKind<?> kind : MethodKind.ALL) {
+    for (MethodKind<?> kind : DeclaredKeys.KINDS) {
       Scope ofKind = keys.scopeOf(kind.key());
       kind.options(DeclaredKeys.OF_SECTIONS)
           .forEach((name, declarations) -> {
@@ -75,7 +75,7 @@ public final class Reference {
 
   private static List<String> methods(Config given) {
     List<String> names = new ArrayList<>();
-    for (MethodKind<?> kind : MethodKind.ALL) {
+    for (MethodKind<?> kind : DeclaredKeys.KINDS) {
       String name = chosen(kind, given);
       if (kind == MethodKind.LOCAL_STEPS && name.equals("auto")) {
         name = "dylu"; // Or "fixed", which has no options.
@@ -88,7 +88,7 @@ public final class Reference {
   private static Config defaultsOf(List<String> names) {
     StringBuilder own = new StringBuilder();
     for (int i = 0; i < names.size(); i++) {
-      MethodKind<?> kind = MethodKind.ALL.get(i);
+      MethodKind<?> kind = DeclaredKeys.KINDS.get(i);
       kind.methods()
           .find(names.get(i))
           .ifPresent(chosen -> {

@@ -3,7 +3,6 @@ package org.estafette.training.config.rule;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.Settings;
 
 /** Applies the rules of all groups in their order. */
@@ -13,7 +12,7 @@ public final class AllRules {
       Stream.of(
               Recipes.ALL,
               AllReduceNames.ALL,
-              ofExtensions(RuleProvider::first),
+              RuleProvider.ofAll(RuleProvider::first),
               MachineRules.ALL,
               RewardRules.ALL,
               FineTuneRules.ALL,
@@ -21,20 +20,18 @@ public final class AllRules {
               RepeatableRules.ALL,
               CrowdRules.BATCH,
               RateRules.DEFAULTS,
-              ofExtensions(RuleProvider::rules),
+              RuleProvider.ofAll(RuleProvider::rules),
               ScriptRules.ALL,
               TuningRules.AUTOMATIC_ROUNDS,
               Rule.when(run -> run.isNew() && Tuning.isOn(run), TuningRules.ALL),
-              Rule.when(run -> run.isNew() && !Tuning.isOn(run), TuningRules.WITHOUT_TUNING),
+              Rule.when(
+                  run -> run.isNew() && !Tuning.isOn(run),
+                  RuleProvider.ofAll(RuleProvider::withoutTuning)),
               CheckpointRules.ALL)
           .flatMap(List::stream)
           .toList();
 
   private AllRules() {}
-
-  private static List<Rule> ofExtensions(Function<RuleProvider, List<Rule>> some) {
-    return Extensions.all(RuleProvider.class).stream().map(some).flatMap(List::stream).toList();
-  }
 
   /** The given settings with what the rules choose, and without the defaults. */
   public static Settings apply(Situation situation, Settings given) {

@@ -8,12 +8,9 @@ import java.util.stream.Stream;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.section.ModelSection;
-import org.estafette.training.config.section.PathsSection;
-import org.estafette.training.config.section.RegionsSection;
 import org.estafette.training.config.section.RunKeys;
 import org.estafette.training.config.section.ShardsSection;
 import org.estafette.training.config.section.SimulationSection;
-import org.estafette.training.config.section.StagesSection;
 import org.estafette.training.config.section.WorkersSection;
 
 /**
@@ -170,13 +167,9 @@ final class CrowdRules {
 
   /** The others have weights of their own, or pushes that cannot be compared. */
   static boolean suits(Draft run) {
-    SectionReader v = run.values();
     return (TuningRules.countsTokens(run) || isScript(run))
         && (run.hasServer() ? TuningRules.choosesMerging(run) : hasUsualPeers(run))
         && (run.hasStrategy("async") || hasUsualRounds(run))
-        && !RegionsSection.read(v, run.workers()).servers()
-        && !PathsSection.read(v).enabled()
-        && StagesSection.count(v) <= 1
         && Extensions.all(RuleProvider.class).stream()
             .noneMatch(other -> other.excludesScheduler(run))
         && Stream.of("privacy.epsilon", "schedule.scope").allMatch(run::hasDefault);

@@ -92,7 +92,7 @@ public final class Draft {
   }
 
   /** Whether an earlier rule has chosen the key's present value. */
-  boolean isChosen(String key) {
+  public boolean isChosen(String key) {
     return settings.has(key) && settings.get(key).source() == Source.RULE;
   }
 

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.section.RunKeys;
 import org.estafette.training.config.setting.ConfigException;
@@ -65,7 +66,7 @@ final class Recipes {
       return true;
     }
     if (run.isOpen(key)) {
-      return MethodKind.ALL.stream()
+      return DeclaredKeys.KINDS.stream()
           .noneMatch(kind -> key.startsWith(kind.section() + ".") && isReplaced(kind, run, recipe));
     }
     ConfigValue own = recipe.getValue(key);

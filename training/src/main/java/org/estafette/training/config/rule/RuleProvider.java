@@ -1,6 +1,8 @@
 package org.estafette.training.config.rule;
 
 import java.util.List;
+import java.util.function.Function;
+import org.estafette.training.config.key.Extensions;
 
 /** What an extension chooses for the keys that a user leaves open. It is found as a service. */
 public interface RuleProvider {
@@ -14,8 +16,40 @@ public interface RuleProvider {
     return List.of();
   }
 
+  /** Its choices of tuning that come before those for crowds, rounds and the optimizer. */
+  default List<Rule> firstTuning() {
+    return List.of();
+  }
+
+  /** What it chooses for a new run that is not tuned. */
+  default List<Rule> withoutTuning() {
+    return List.of();
+  }
+
+  /**
+   * The sections that, like the model's, decide which choices of tuning count as the usual ones.
+   */
+  default List<String> shapingSections() {
+    return List.of();
+  }
+
+  /** Its choices of tuning that come after all others, when the length of a round is known. */
+  default List<Rule> lastTuning() {
+    return List.of();
+  }
+
+  /** Whether it weighs the pushes of this run itself. */
+  default boolean hasOwnWeights(Draft run) {
+    return false;
+  }
+
   /** Whether the run has weights of its own, or pushes that the scheduler cannot compare. */
   default boolean excludesScheduler(Draft run) {
-    return false;
+    return hasOwnWeights(run);
+  }
+
+  /** Those rules of all extensions. */
+  static List<Rule> ofAll(Function<RuleProvider, List<Rule>> part) {
+    return Extensions.all(RuleProvider.class).stream().map(part).flatMap(List::stream).toList();
   }
 }

@@ -4,9 +4,11 @@ import static org.estafette.training.config.setting.Settings.ROOT;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.section.RunKeys;
 import org.estafette.training.config.setting.Reason;
@@ -61,7 +63,9 @@ public final class Tuning {
   /** What a run of this strategy, size and model gets if nothing else is set. */
   private static Settings usual(Config config, List<Rule> rules) {
     Config given = ConfigFactory.empty();
-    for (String kept : List.of("strategy", "workers", "model", "stages")) {
+    List<String> shaping = new ArrayList<>(List.of("strategy", "workers", "model"));
+    Extensions.all(RuleProvider.class).forEach(other -> shaping.addAll(other.shapingSections()));
+    for (String kept : shaping) {
       given = config.withOnlyPath(ROOT + kept).withFallback(given);
     }
     return Draft.apply(rules, Situation.NEW_RUN, Settings.of(given, Source.DEFAULT));

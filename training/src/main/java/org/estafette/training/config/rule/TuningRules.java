@@ -16,19 +16,16 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.memory.Precision;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.section.InnerSection;
-import org.estafette.training.config.section.LocalStepsSection;
 import org.estafette.training.config.section.ModelSection;
-import org.estafette.training.config.section.PathsSection;
 import org.estafette.training.config.section.PrivacySection;
-import org.estafette.training.config.section.RegionsSection;
 import org.estafette.training.config.section.RunKeys;
 import org.estafette.training.config.section.ScheduleSection;
-import org.estafette.training.config.section.StagesSection;
 
 /**
  * What tuning chooses: Muon, few local steps, pushes that weigh by speed, and compression where the
@@ -39,13 +36,10 @@ import org.estafette.training.config.section.StagesSection;
  * Muon stays, because it learns much faster than either. Regions that seldom meet end at a higher
  * loss, so each exchanges about 64 times in a run.
  */
-final class TuningRules {
+public final class TuningRules {
 
   /** The largest rate / (1 − momentum) that does not overshoot in rounds of a few steps. */
   private static final double GAIN = 2;
-
-  /** The micro-batches for each further stage that keep a chain busy for 8/9 of the time. */
-  private static final int FULL_PIPELINE = 8;
 
   /** Tokens; with larger steps the usual momentum and decay do better. */
   static final int SMALL_STEP = 128;
@@ -59,9 +53,6 @@ final class TuningRules {
       "workers that synchronize often learn more from each step";
   private static final String SHORT_AS_POSSIBLE =
       "workers learn best if they synchronize as often as the network allows";
-  private static final String STALE_GRADIENTS =
-      "this optimizer corrects for the stale gradients of this stages.schedule";
-  private static final String WHOLE_STEPS = "few steps should be in the pipeline at a time";
 
   private static final List<Rule> SHORT_ROUNDS =
       List.of(
@@ -289,90 +280,17 @@ final class TuningRules {
                   "a fine-tune ends best with the learning rate decayed to 0")
               .detail());
 
-  private static final Rule OPTIMIZER_OF_SCHEDULE =
-      compute(
-              "inner.optimizer",
-              run -> optimizerOfSchedule(run).isPresent(),
-              run -> optimizerOfSchedule(run).orElseThrow(),
-              STALE_GRADIENTS)
-          .listed();
-
-  /** The same in place of the AdamW that a stored model has brought. */
-  private static final Rule INSTEAD_OF_ADAMW =
-      replace(
-          "inner.optimizer",
-          run -> run.isChosen("inner.optimizer") && optimizerOfSchedule(run).isPresent(),
-          OPTIMIZER_OF_SCHEDULE.value(),
-          STALE_GRADIENTS);
-
-  /** These rules hold without tuning as well, since a schedule of stages needs its optimizer. */
-  static final List<Rule> WITHOUT_TUNING = List.of(INSTEAD_OF_ADAMW, OPTIMIZER_OF_SCHEDULE);
-
-  private static final List<Rule> STAGES =
-      List.of(
-          // Cutting a small step finer gives small products, and repeats what chats begin with.
-          choose(
-                  "stages.schedule",
-                  "stash",
-                  TuningRules::pipelinesSteps,
-                  "a step has too few micro-batches to fill the pipeline, so steps overlap")
-              .listed(),
-          INSTEAD_OF_ADAMW,
-          choose("stages.micro-batch", 1, TuningRules::stashesSteps, WHOLE_STEPS).detail(),
-          choose("stages.queue", 0, TuningRules::stashesSteps, WHOLE_STEPS).detail(),
-          // Validations and checkpoints come between rounds, so a short run needs several.
-          compute(
-                  COUNT,
-                  TuningRules::stashesSteps,
-                  run -> Math.clamp(steps(run) / 4, FULL_PIPELINE, 32),
-                  "filling and draining the pipeline costs several steps in every round")
-              .listed(),
-          choose(
-                  "inner.beta1",
-                  0.6,
-                  run -> stashesSteps(run) && run.is("inner.optimizer", "nadam"),
-                  "a stale gradient acts like more momentum")
-              .detail(),
-          choose(
-                  COUNT,
-                  8,
-                  run -> hasStages(run) && run.workers() == 1,
-                  "the pipeline fills, drains and synchronizes its parameters once a round")
-              .listed(),
-          choose(
-                  "channel.term",
-                  "4MiB",
-                  TuningRules::hasStages,
-                  "a stage has streams to its neighbours too, and little memory to spare")
-              .detail(),
-          keep(
-                  "exchange.overlap",
-                  TuningRules::hasStages,
-                  "a pipeline cannot train while it synchronizes its parameters")
-              .detail());
-
-  /** After the rules that choose the length of a round. */
-  private static final List<Rule> REGIONS =
-      List.of(
-          compute(
-                  "regions.pushes",
-                  run -> regions(run).servers() && countsTokens(run),
-                  run ->
-                      regions(run).pushesFor(steps(run), run.values().get(LocalStepsSection.COUNT)),
-                  "regions that seldom synchronize end at a higher loss")
-              .listed());
-
   static final List<Rule> ALL =
       Stream.of(
               OTHER_ROUNDS,
-              STAGES,
+              RuleProvider.ofAll(RuleProvider::firstTuning),
               CrowdRules.ALL,
               FINE_TUNING,
               SHORT_ROUNDS,
               OPTIMIZER,
               MERGING,
               EXCHANGE,
-              REGIONS)
+              RuleProvider.ofAll(RuleProvider::lastTuning))
           .flatMap(List::stream)
           .toList();
 
@@ -386,55 +304,25 @@ final class TuningRules {
     return run.hasServer() ? 3 : 2;
   }
 
-  private static boolean hasStages(Draft run) {
-    return StagesSection.count(run.values()) > 1;
-  }
-
-  /**
-   * Whether a chain that is alone is better filled with a round's steps than with parts of one
-   * step. Only copies of adapters are small enough to be stashed unasked.
-   */
-  private static boolean pipelinesSteps(Draft run) {
-    SectionReader v = run.values();
-    return hasStages(run)
-        && run.workers() == 1
-        && isFineTuning(run)
-        && v.get(ModelSection.LORA_RANK) > 0
-        && sequences(run) < FULL_PIPELINE * (StagesSection.count(v) - 1)
-        && !run.is(SCHEDULE, "global-batch")
-        && (run.isOpen(COUNT) || v.get(LocalStepsSection.COUNT) >= FULL_PIPELINE);
-  }
-
-  private static boolean stashesSteps(Draft run) {
-    return pipelinesSteps(run) && run.is("stages.schedule", "stash");
-  }
-
-  private static RegionsSection regions(Draft run) {
-    return RegionsSection.read(run.values(), run.workers());
-  }
-
   /** Other models count rows, whose size only the data tells. */
-  static boolean countsTokens(Draft run) {
+  public static boolean countsTokens(Draft run) {
     return Stream.of("gpt", "llama", "pretrained").anyMatch(kind -> run.is("model.kind", kind));
   }
 
   /** The steps of all workers together, if their sequences are full. */
-  private static long steps(Draft run) {
+  public static long steps(Draft run) {
     SectionReader v = run.values();
     int context = v.get(ModelSection.CONTEXT);
     int length = Math.min(context, v.get(DataSection.PACK_TOKENS).orElse(context));
     return v.get(RunKeys.TOKENS) / sequences(run) / length;
   }
 
-  private static long sequences(Draft run) {
+  /** The sequences of a step. */
+  public static long sequences(Draft run) {
     return (long) run.values().get(ModelSection.BATCH) * run.values().get(ModelSection.ACCUMULATE);
   }
 
-  private static Optional<String> optimizerOfSchedule(Draft run) {
-    return StagesSection.optimizer(StagesSection.count(run.values()), run.text("stages.schedule"));
-  }
-
-  static boolean isFineTuning(Draft run) {
+  public static boolean isFineTuning(Draft run) {
     return run.values().get(ModelSection.FINE_TUNING);
   }
 
@@ -463,7 +351,8 @@ final class TuningRules {
   }
 
   /**
-   * Rewards, regions and paths have weights of their own, and a script may not follow our schedule.
+   * Rewards and some extensions have weights of their own, and a script may not follow our
+   * schedule.
    */
   static boolean scalesRate(Draft run) {
     return addsSteps(run)
@@ -471,8 +360,7 @@ final class TuningRules {
         && isAsync(run)
         && run.isOpen("outer.weight")
         && run.is("schedule.scope", "run")
-        && !regions(run).servers()
-        && !PathsSection.read(run.values()).enabled()
+        && Extensions.all(RuleProvider.class).stream().noneMatch(other -> other.hasOwnWeights(run))
         && !run.is("model.kind", "process");
   }
 

@@ -4,5 +4,4 @@ package org.estafette.training.config.section;
  * The sections of the features that have a package of their own. Only that package and the planner
  * read one.
  */
-public record FeatureSections(
-    StagesSection stages, PathsSection paths, RegionsSection regions, PrivacySection privacy) {}
+public record FeatureSections(PrivacySection privacy) {}

@@ -4,10 +4,11 @@ import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.algorithm.path.PathShape;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.key.SectionReader;
 
 /** {@code estafette.shards}, with "auto" resolved. */
@@ -28,11 +29,11 @@ public record ShardsSection(MethodChoice choice, int count, boolean queue) {
           .add(COUNT)
           .add(QUEUE);
 
-  public static ShardsSection read(
-      SectionReader v, StrategyKind strategy, int workers, PathsSection paths) {
-    return new ShardsSection(
-        MethodKind.SHARD_CHOICE.choose(v, strategy),
-        paths.shape().map(PathShape::paths).orElse(v.get(COUNT).orElse(workers)),
-        v.get(QUEUE));
+  public static ShardsSection read(SectionReader v, StrategyKind strategy, int workers) {
+    int count = v.get(COUNT).orElse(workers);
+    for (SectionProvider extension : Extensions.all(SectionProvider.class)) {
+      count = extension.shards(v, count);
+    }
+    return new ShardsSection(MethodKind.SHARD_CHOICE.choose(v, strategy), count, v.get(QUEUE));
   }
 }

@@ -25,7 +25,6 @@ public record SimulationSection(
     double fixedShare,
     List<SimulationPlan.Death> deaths,
     List<Node> nodes,
-    SimulatedStagesSection stages,
     SimulationPlan.@Nullable Lines lines,
     long parameters) {
   /**
@@ -44,9 +43,9 @@ public record SimulationSection(
       @Nullable Double upload,
       @Nullable Double download) {}
 
-  private static final Option<Double> LATENCY =
+  public static final Option<Double> LATENCY =
       seconds("simulation.latency", "Message delay between worker and server.");
-  private static final Option<Double> BANDWIDTH =
+  public static final Option<Double> BANDWIDTH =
       Option.number(
           "simulation.bandwidth", 0, Range.atLeast(0), "Bytes per second; 0 for infinite.");
   private static final Option<Double> SERVER_SECONDS =
@@ -93,9 +92,7 @@ public record SimulationSection(
       new Keys()
           .section("simulation", "In virtual time.")
           .add(LATENCY, BANDWIDTH, SERVER_SECONDS, PARAMETERS, JITTER, FIXED_SHARE, DEATHS, NODES)
-          .include(SimulatedLinesSection.KEYS)
-          .include(RegionsSection.SIMULATED_KEYS)
-          .include(SimulatedStagesSection.KEYS);
+          .include(SimulatedLinesSection.KEYS);
 
   public static SimulationSection read(SectionReader v, int workers) {
     List<SimulationPlan.Death> deaths = v.get(DEATHS);
@@ -126,7 +123,6 @@ public record SimulationSection(
         v.get(FIXED_SHARE),
         deaths,
         nodes,
-        SimulatedStagesSection.read(v, workers, v.get(BANDWIDTH), v.get(LATENCY)),
         lines,
         Math.round(v.get(PARAMETERS)));
   }

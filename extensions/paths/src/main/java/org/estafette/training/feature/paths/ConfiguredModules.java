@@ -24,7 +24,7 @@ public final class ConfiguredModules {
    * @throws ConfigException if it has no module servers, or this node lacks their optimizer
    */
   public static void checkNode(RunConfig config) {
-    if (config.features().paths().servers() == 0) {
+    if (PathsSection.of(config).servers() == 0) {
       throw new ConfigException(
           "--modules for a run without module servers (expected one that was started with --paths"
               + " and --set paths.servers=N); without --modules, this node joins with workers");
@@ -35,7 +35,7 @@ public final class ConfiguredModules {
 
   /** The modules' outer optimizers; a server needs nothing else of the configuration. */
   public static ModuleServer.Optimizers optimizers(RunConfig config) {
-    PathShape shape = config.features().paths().shape().orElseThrow();
+    PathShape shape = PathsSection.of(config).shape().orElseThrow();
     return (module, length) -> ConfiguredPaths.optimizer(config, shape.level(module), length);
   }
 

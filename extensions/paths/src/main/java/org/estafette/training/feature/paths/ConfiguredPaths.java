@@ -46,14 +46,14 @@ public final class ConfiguredPaths {
    * @throws ConfigException if the model cannot be divided like this
    */
   static ConfiguredPaths of(RunConfig config, ModelSpec model) {
-    PathShape shape = config.features().paths().shape().orElseThrow();
+    PathShape shape = PathsSection.of(config).shape().orElseThrow();
     List<LayerRange> layers = layers(config, shape, PathPlan.blocks(model.base()));
     return new ConfiguredPaths(config, layers, PathPlan.of(shape, model.trained(), layers));
   }
 
   static ConfigException refusal(RunConfig config, String with) {
     return new ConfigException(
-        "--paths " + config.features().paths().shape().orElseThrow() + " with " + with);
+        "--paths " + PathsSection.of(config).shape().orElseThrow() + " with " + with);
   }
 
   private static List<LayerRange> layers(RunConfig config, PathShape shape, int blocks) {
@@ -68,7 +68,7 @@ public final class ConfiguredPaths {
     }
     List<LayerRange> ranges = new ArrayList<>();
     int end = 0;
-    for (int size : config.features().paths().layers()) {
+    for (int size : PathsSection.of(config).layers()) {
       ranges.add(new LayerRange(end, end + size));
       end += size;
     }
@@ -76,7 +76,7 @@ public final class ConfiguredPaths {
       throw refusal(
           config,
           "paths.layers = "
-              + config.features().paths().layers()
+              + PathsSection.of(config).layers()
               + " (expected a sum of "
               + blocks
               + ", the model's layers)");
@@ -100,7 +100,7 @@ public final class ConfiguredPaths {
   }
 
   static OuterOptimizer optimizer(RunConfig config, int level, long length) {
-    PathShape shape = config.features().paths().shape().orElseThrow();
+    PathShape shape = PathsSection.of(config).shape().orElseThrow();
     int workers = Math.ceilDiv(config.server().outer().workers(), shape.choices().get(level));
     return ConfiguredMethods.rule(config, length, Precision.FLOAT32, workers);
   }
@@ -134,8 +134,8 @@ public final class ConfiguredPaths {
         optimizerVectors(),
         new PathModel.Rules(
             IntStream.range(0, paths).mapToObj(data::shardTokens).toList(),
-            config.features().paths().rescale(),
-            Math.clamp(steps / paths / TURNS, 1, config.features().paths().turn()),
+            PathsSection.of(config).rescale(),
+            Math.clamp(steps / paths / TURNS, 1, PathsSection.of(config).turn()),
             // A length that follows from the data's size is a number of passes over each shard.
             config.data().size() > 0));
   }

@@ -24,7 +24,6 @@ import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.NodeFootprint;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.feed.Feed;
-import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
 
 /** Updates meet in the modules of a mixture of paths, at the coordinator or at module servers. */
@@ -58,12 +57,12 @@ public final class PathExchange extends CentralExchange implements ModuleExchang
 
   @Override
   public int servers() {
-    return config.features().paths().servers();
+    return PathsSection.of(config).servers();
   }
 
   @Override
   public Duration patience() {
-    return config.features().paths().patience();
+    return PathsSection.of(config).patience();
   }
 
   @Override
@@ -120,7 +119,7 @@ public final class PathExchange extends CentralExchange implements ModuleExchang
 
   @Override
   public int serverProcesses() {
-    return SharedModelKind.localServers(config);
+    return PathsSection.localServers(config).size();
   }
 
   /** A snapshot copies every module that changes while it is validated or saved. */

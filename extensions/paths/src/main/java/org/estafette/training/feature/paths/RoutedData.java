@@ -4,9 +4,8 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Routing;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.algorithm.path.Router;
-import org.estafette.algorithm.path.RouterFit;
+import org.estafette.algorithm.path.modules.RouterFit;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.PathsSection;
 import org.estafette.training.feed.SettledData;
 
 /** Divides a run's data among its paths. */
@@ -16,7 +15,7 @@ public final class RoutedData {
   /** A new run fits its own router, even if its file is a copy of another run's. */
   public static SettledData withoutRouter(SettledData data) {
     RunConfig config = data.config();
-    return config.features().paths().router().isEmpty() || config.isSet(PathsSection.ROUTER_KEY)
+    return PathsSection.of(config).router().isEmpty() || config.isSet(PathsSection.ROUTER_KEY)
         ? data
         : new SettledData(
             config.withDerived(PathsSection.ROUTER_KEY, "", "a new run fits its own router"),
@@ -31,15 +30,15 @@ public final class RoutedData {
    */
   public static SettledData routed(SettledData data) {
     RunConfig config = data.config();
-    PathShape shape = config.features().paths().shape().orElse(null);
+    PathShape shape = PathsSection.of(config).shape().orElse(null);
     if (shape == null) {
       return data;
     }
     Dataset whole = data.dataset();
-    if (config.features().paths().router().isEmpty()) {
+    if (PathsSection.of(config).router().isEmpty()) {
       int prefix =
-          config.features().paths().prefix() > 0
-              ? config.features().paths().prefix()
+          PathsSection.of(config).prefix() > 0
+              ? PathsSection.of(config).prefix()
               : RouterFit.prefix(whole);
       Router fitted =
           RouterFit.fit(whole, shape.paths(), prefix, config.model().context(), config.seed());
@@ -53,9 +52,9 @@ public final class RoutedData {
   }
 
   static Router router(RunConfig config) {
-    Router router = Router.decode(config.features().paths().router());
-    int prefix = config.features().paths().prefix();
-    if (router.paths() != config.features().paths().shape().orElseThrow().paths()
+    Router router = Router.decode(PathsSection.of(config).router());
+    int prefix = PathsSection.of(config).prefix();
+    if (router.paths() != PathsSection.of(config).shape().orElseThrow().paths()
         || (prefix > 0 && prefix != router.prefix())) {
       throw ConfiguredPaths.refusal(
           config,

@@ -5,7 +5,7 @@ import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Packet;
-import org.estafette.algorithm.stage.ChainLostException;
+import org.estafette.algorithm.train.ChainLostException;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,6 @@ import org.estafette.simulation.Link;
 import org.estafette.simulation.Links;
 import org.estafette.simulation.chain.VirtualChain;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.SimulatedStagesSection;
 
 /**
  * The simulated machines of one worker's chain. They are hosts with numbers from 1, and have all
@@ -24,7 +23,7 @@ public record ChainMachines(RunConfig config, List<Host> hosts) {
   public static ChainMachines of(RunConfig config, LayerCosts costs, int slot) {
     double step = config.workers().stepSeconds() / config.workers().speed(slot);
     double speed = costs.work(new LayerRange(0, costs.layers())) * stepTokens(config) / step;
-    List<Double> speeds = config.simulation().stages().speeds();
+    List<Double> speeds = StagesSection.of(config).simulated().speeds();
     return new ChainMachines(
         config,
         IntStream.range(0, speeds.size())
@@ -43,7 +42,7 @@ public record ChainMachines(RunConfig config, List<Host> hosts) {
   /** Orders the machines and divides the layers, as a real run would. */
   public Chain place(LayerCosts costs) {
     LayerPlacement placement = new LayerPlacement(costs, (a, b) -> bandwidth(a.id(), b.id()));
-    List<LayerRange> byHand = config.features().stages().layers();
+    List<LayerRange> byHand = StagesSection.of(config).layers();
     return (byHand.size() == hosts.size()
             ? placement.place(hosts, byHand)
             : placement.place(hosts, hosts.size()))
@@ -52,7 +51,7 @@ public record ChainMachines(RunConfig config, List<Host> hosts) {
 
   public List<ChainPlan.Member> members(Chain chain, LayerCosts costs) {
     return Boundaries.members(
-        chain, config.features().stages().activations(), costs.boundaryBytes(), this::bandwidth);
+        chain, StagesSection.of(config).activations(), costs.boundaryBytes(), this::bandwidth);
   }
 
   /** A link is as slow as the worse of its two lines. */
@@ -79,6 +78,6 @@ public record ChainMachines(RunConfig config, List<Host> hosts) {
   }
 
   private SimulatedStagesSection lines() {
-    return config.simulation().stages();
+    return StagesSection.of(config).simulated();
   }
 }

@@ -4,7 +4,6 @@ import org.estafette.algorithm.stage.Schedule;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
-import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.setting.ConfigException;
 
 /** What the settings say about chains of stages. */
@@ -13,32 +12,32 @@ public final class ChainSettings {
 
   /** Whether a machine on which the model does not fit may become a stage. */
   public static boolean automatic(RunConfig config) {
-    return config.features().stages().automatic();
+    return StagesSection.of(config).automatic();
   }
 
   /** Whether stages may turn up: because the run asks for them, or for lack of memory. */
   public static boolean wanted(RunConfig config) {
-    return config.features().stages().count() != 1;
+    return StagesSection.of(config).count() != 1;
   }
 
   /** Whether a node has asked for chains of another length than the run's. */
   public static boolean overruled(RunConfig node, RunConfig run) {
-    return wanted(run) && run.features().stages().count() != node.features().stages().count();
+    return wanted(run) && StagesSection.of(run).count() != StagesSection.of(node).count();
   }
 
   /** For a node that has asked to be a stage of a run that has none. */
   public static ConfigException undivided(RunConfig node) {
     return new ConfigException(
         "--stages "
-            + node.features().stages().count()
+            + StagesSection.of(node).count()
             + " in a run that does not divide its model (expected 1 or auto); only `train` chooses"
             + " the stages");
   }
 
   static Schedule schedule(RunConfig config) {
-    MethodChoice choice = config.features().stages().schedule();
-    return MethodKind.STAGE_SCHEDULE.make(
-        choice, provider -> provider.create(MethodKind.STAGE_SCHEDULE.values(choice, provider)));
+    MethodChoice choice = StagesSection.of(config).schedule();
+    return StagesSection.SCHEDULE.make(
+        choice, provider -> provider.create(StagesSection.SCHEDULE.values(choice, provider)));
   }
 
   /**
@@ -49,6 +48,6 @@ public final class ChainSettings {
   static long streams(RunConfig config, boolean ownDriver) {
     int term = config.network().channel().term();
     long each = ownDriver ? ChannelConfig.streamBytes(term) : ChannelConfig.localStreamBytes(term);
-    return 2 * each * (config.features().stages().count() == 2 ? 2 : 3);
+    return 2 * each * (StagesSection.of(config).count() == 2 ? 2 : 3);
   }
 }

@@ -109,13 +109,13 @@ public final class ConfiguredStages implements Pipeline {
 
   @Override
   public boolean cutsStepsForAllStages() {
-    int stages = config.features().stages().count();
+    int stages = StagesSection.of(config).count();
     return microBatches(stages, true).count() >= stages;
   }
 
   @Override
   public Optional<Notice> caution() {
-    int stages = Math.max(2, config.features().stages().count());
+    int stages = Math.max(2, StagesSection.of(config).count());
     return schedule().weights() == Schedule.Weights.UNCHANGED
         ? microBatches(stages, false).caution(config, stages)
         : Optional.empty();

@@ -8,7 +8,6 @@ import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.StagesSection;
 
 /**
  * How a step is cut for a chain. The step keeps its samples, so a chain learns what one machine
@@ -40,7 +39,7 @@ record MicroBatches(int sequences, int length, int size) {
       RunConfig config, Dataset dataset, long steps, int stages, boolean shortOfMemory) {
     int step = config.model().stepBatch();
     int context = config.model().context();
-    int given = config.features().stages().microBatch();
+    int given = StagesSection.of(config).microBatch();
     if (given > 0 && !(shortOfMemory && StagesSection.isMicroBatchChosen(config.settings()))) {
       return new MicroBatches(step, context, given);
     }

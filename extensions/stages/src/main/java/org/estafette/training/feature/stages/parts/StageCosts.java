@@ -23,7 +23,7 @@ import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.StagesSection.Activations;
+import org.estafette.training.feature.stages.parts.StagesSection.Activations;
 import org.estafette.training.machine.DeviceCosts;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.ConfiguredModel;
@@ -65,7 +65,7 @@ final class StageCosts implements LayerCosts {
     this.microBatches = microBatches;
     this.whole = divided(config.model().context(), false);
     this.slowLinks =
-        switch (config.features().stages().activations()) {
+        switch (StagesSection.of(config).activations()) {
           case FLOAT32 -> false;
           case EIGHT_BIT -> true;
           case AUTO -> plan.othersCanJoin();
@@ -117,7 +117,7 @@ final class StageCosts implements LayerCosts {
   @Override
   public double boundaryBytes() {
     int width = whole.width();
-    return config.features().stages().activations() == Activations.FLOAT32
+    return StagesSection.of(config).activations() == Activations.FLOAT32
         ? (double) Float.BYTES * width
         : EightBits.bytes(width);
   }

@@ -68,8 +68,8 @@ public final class StageMemoryPlan implements Pipeline.Fit {
     this.machine = machine;
     this.costs = chain.footprints();
     this.room = machine.room(config);
-    this.chains = config.features().stages().fixed() ? config.workers().count() : 1;
-    this.length = Math.max(2, config.features().stages().count());
+    this.chains = StagesSection.of(config).fixed() ? config.workers().count() : 1;
+    this.length = Math.max(2, StagesSection.of(config).count());
     this.hosts = placement.workers().count() == 0 ? 0 : plan.othersCanJoin() ? 1 : chains * length;
     int threads = config.device().threadsOfEach(hosts, machine.processors());
     long streams = ChainSettings.streams(config, false);
@@ -131,7 +131,7 @@ public final class StageMemoryPlan implements Pipeline.Fit {
     if (hosts == 0) {
       return Optional.of(Footprint.NONE);
     }
-    List<LayerRange> byHand = config.features().stages().layers();
+    List<LayerRange> byHand = StagesSection.of(config).layers();
     if (!byHand.isEmpty()) {
       return IntStream.range(0, length)
           .mapToObj(stage -> fitting(byHand.get(stage), stage, memory))
@@ -158,7 +158,7 @@ public final class StageMemoryPlan implements Pipeline.Fit {
     List<Host> equal =
         IntStream.rangeClosed(1, length).mapToObj(id -> new Host(id, 1, memory, null)).toList();
     LayerPlacement layers = new LayerPlacement(costs, (_, _) -> Double.MAX_VALUE);
-    List<LayerRange> byHand = config.features().stages().layers();
+    List<LayerRange> byHand = StagesSection.of(config).layers();
     return byHand.isEmpty() ? layers.place(equal, length) : layers.place(equal, byHand);
   }
 
@@ -181,7 +181,7 @@ public final class StageMemoryPlan implements Pipeline.Fit {
     if (hosts > 1) {
       return footprint(chain(ENDLESS).orElseThrow(), true);
     }
-    List<LayerRange> byHand = config.features().stages().layers();
+    List<LayerRange> byHand = StagesSection.of(config).layers();
     LayerRange first = byHand.isEmpty() ? new LayerRange(0, 1) : byHand.getFirst();
     return costs.footprint("stage", first, 0, length, true);
   }

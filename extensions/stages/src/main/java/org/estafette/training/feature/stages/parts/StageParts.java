@@ -65,8 +65,8 @@ public final class StageParts implements AutoCloseable {
    * and asks {@link #wouldHelp} if these are refused.
    */
   public static boolean isNeeded(RunConfig config, StageFacts facts) {
-    if (!config.features().stages().automatic()) {
-      return config.features().stages().fixed();
+    if (!StagesSection.of(config).automatic()) {
+      return StagesSection.of(config).fixed();
     }
     if (EngineChoice.of(config).isLikelyTorch()) {
       return false; // PyTorch has other devices, and may round the base for itself.
@@ -79,7 +79,7 @@ public final class StageParts implements AutoCloseable {
 
   /** Whether a node whose workers were refused can be a stage host instead. */
   public static boolean wouldHelp(RunConfig config, ConfigException refusal) {
-    return config.features().stages().automatic()
+    return StagesSection.of(config).automatic()
         && refusal.getCause() instanceof MemoryPlan.Shortage shortage
         && shortage.layerFits();
   }

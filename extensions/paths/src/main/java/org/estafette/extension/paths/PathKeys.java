@@ -1,0 +1,73 @@
+package org.estafette.extension.paths;
+
+import com.google.auto.service.AutoService;
+import java.util.List;
+import org.estafette.algorithm.path.PathShape;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Keys;
+import org.estafette.training.config.key.SectionProvider;
+import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.rule.Draft;
+import org.estafette.training.config.rule.RuleProvider;
+import org.estafette.training.feature.paths.PathChoice;
+import org.estafette.training.feature.paths.PathsSection;
+import org.estafette.training.plan.Choice;
+import org.estafette.training.plan.Facts;
+import org.estafette.training.plan.PlanExtension;
+import org.estafette.training.plan.UnusedKeys;
+
+/** The keys of paths, and what they mean for tuning and for the plan. */
+@AutoService({SectionProvider.class, RuleProvider.class, PlanExtension.class})
+public final class PathKeys implements SectionProvider, RuleProvider, PlanExtension {
+  @Override
+  public Keys keys() {
+    return PathsSection.KEYS;
+  }
+
+  @Override
+  public PathsSection read(SectionReader values) {
+    return PathsSection.read(values);
+  }
+
+  @Override
+  public int shards(SectionReader values, int usual) {
+    return read(values).shape().map(PathShape::paths).orElse(usual);
+  }
+
+  @Override
+  public List<String> aboutMachines() {
+    return List.of("paths.servers");
+  }
+
+  @Override
+  public boolean hasOwnWeights(Draft run) {
+    return read(run.values()).enabled();
+  }
+
+  @Override
+  public List<Choice> asked(RunConfig config, Facts facts) {
+    return PathsSection.of(config).enabled()
+        ? List.of(PathChoice.MODULES, PathChoice.ROUTED)
+        : List.of();
+  }
+
+  @Override
+  public List<UnusedKeys.Rule> conditions() {
+    return List.of(
+        new UnusedKeys.Rule("paths.", "--paths", c -> PathsSection.of(c).enabled()),
+        new UnusedKeys.Rule(
+            "paths.patience", "paths.servers", c -> PathsSection.of(c).servers() > 0),
+        new UnusedKeys.Rule(
+            "shards.",
+            "no --paths, whose router makes the shards",
+            c -> !PathsSection.of(c).enabled()),
+        new UnusedKeys.Rule(
+            "data.partition",
+            "no --paths, whose router makes the shards",
+            c -> !PathsSection.of(c).enabled()),
+        new UnusedKeys.Rule(
+            "guard.outliers",
+            "no --paths, whose pushes differ by design",
+            c -> !PathsSection.of(c).enabled()));
+  }
+}

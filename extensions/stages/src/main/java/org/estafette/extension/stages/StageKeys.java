@@ -1,0 +1,66 @@
+package org.estafette.extension.stages;
+
+import com.google.auto.service.AutoService;
+import java.util.List;
+import java.util.Optional;
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Keys;
+import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionProvider;
+import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.feature.stages.parts.StageChoice;
+import org.estafette.training.feature.stages.parts.StagesSection;
+import org.estafette.training.plan.Choice;
+import org.estafette.training.plan.Facts;
+import org.estafette.training.plan.PlanExtension;
+import org.estafette.training.plan.UnusedKeys;
+
+/** The keys of stages, and what they mean for the plan. */
+@AutoService({SectionProvider.class, PlanExtension.class})
+public final class StageKeys implements SectionProvider, PlanExtension {
+  @Override
+  public Keys keys() {
+    return StagesSection.KEYS;
+  }
+
+  @Override
+  public StagesSection read(SectionReader values) {
+    return StagesSection.read(values);
+  }
+
+  @Override
+  public List<MethodKind<?>> kinds() {
+    return List.of(StagesSection.SCHEDULE);
+  }
+
+  @Override
+  public boolean sendsOtherTensors(SectionReader values) {
+    return StagesSection.count(values) > 1;
+  }
+
+  @Override
+  public List<Choice> asked(RunConfig config, Facts facts) {
+    return StagesSection.of(config).fixed() ? List.of(StageChoice.CHAIN) : List.of();
+  }
+
+  @Override
+  public Optional<Choice> divider() {
+    return Optional.of(StageChoice.CHAIN);
+  }
+
+  @Override
+  public boolean mayDivide(RunConfig config) {
+    return StagesSection.of(config).count() != 1;
+  }
+
+  @Override
+  public List<UnusedKeys.Rule> conditions() {
+    return List.of(
+        new UnusedKeys.Rule("stages.layers", "stages", this::mayDivide),
+        new UnusedKeys.Rule("stages.schedule", "stages", this::mayDivide),
+        new UnusedKeys.Rule("stages.micro-batch", "stages", this::mayDivide),
+        new UnusedKeys.Rule("stages.activations", "stages", this::mayDivide),
+        new UnusedKeys.Rule(
+            "simulation.stages.", "--stages with a number", c -> StagesSection.of(c).fixed()));
+  }
+}
