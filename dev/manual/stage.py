@@ -16,10 +16,11 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 DOCS = ROOT / "docs"
 CONTENTS = DOCS / "README.md"
+EXTENSIONS = set(ROOT.glob("extensions/*/README.md"))
 
 #: Code is matched first, so that what looks like a link inside it stays as it is.
 LINK = re.compile(r"(?s:```.*?```)|`[^`\n]+`|\]\((?!\w+:)(?P<file>[^)#\s]+)")
-MOVE = re.compile(r"^\| docs/(\S+) \| \[.+?\]\(\.\./\.\./docs/(.+?)\)", re.MULTILINE)
+MOVE = re.compile(r"^\| docs/(\S+) \| \[.+?\]\(\.\./\.\./(.+?)\)", re.MULTILINE)
 REMOTE_RESOURCE = re.compile(r"""(!\[[^\]]*\]\(|\bsrc=["']?)(https?:)?//""")
 COPIED_SUFFIXES = {".csv", ".html", ".json", ".jsonl", ".png", ".safetensors", ".svg"}
 BUILD_FOLDERS = {"__pycache__", "target"}
@@ -35,6 +36,8 @@ def location(source: Path) -> Path:
     """Returns where a file or folder of the repository goes, relative to the site's pages."""
     if source.is_relative_to(DOCS):
         path = source.relative_to(DOCS)
+    elif source in EXTENSIONS:
+        path = Path("extensions", source.parent.name + ".md")
     else:
         # Sites leave out hidden folders, such as .ci.
         path = Path("repository", *(p.lstrip(".") for p in source.relative_to(ROOT).parts))
@@ -58,8 +61,9 @@ def settings() -> str:
     navigation: list[object] = [{"Contents": CONTENTS.name}]
     for section, pages in contents().items():
         navigation.append({section: [{t: location(p).as_posix()} for t, p in pages.items()]})
-    moves = MOVE.findall(read(HERE / "moved.md"))
-    plugins = ["search", {"redirects": {"redirect_maps": dict(moves)}}]
+    moves = {former: location(ROOT / now).as_posix()
+             for former, now in MOVE.findall(read(HERE / "moved.md"))}
+    plugins = ["search", {"redirects": {"redirect_maps": moves}}]
     return (f"{read(HERE / 'mkdocs.yml')}\n"
             f"nav: {json.dumps(navigation)}\nplugins: {json.dumps(plugins)}\n")
 
@@ -126,7 +130,7 @@ def main(folder: Path) -> None:
     stage = Stage(folder / "docs", listed)
     stage.add(CONTENTS)
     pages = {*DOCS.glob("*.md"), *DOCS.glob("guides/*.md"), *DOCS.glob("appendix/*.md")}
-    unlisted = pages - listed - {CONTENTS}
+    unlisted = (pages | EXTENSIONS) - listed - {CONTENTS}
     errors = stage.errors + [f"{page.relative_to(ROOT)} is in no list of docs/README.md; add it"
                              for page in sorted(unlisted)]
     if errors:

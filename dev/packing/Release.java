@@ -160,6 +160,11 @@ final class Release {
     }
     copyFromCheckout(FROM_CHECKOUT, tree);
     copyFromCheckout(LEGAL, tree);
+    for (String file : Folders.files(root.resolve("extensions")).keySet()) {
+      if (file.matches("[^/]+/README\\.md")) {
+        copyFromCheckout(List.of("extensions/" + file), tree);
+      }
+    }
     if (platform.os() == Platform.Os.WINDOWS) {
       Folders.copy(root.resolve("estafette.cmd"), tree.resolve("estafette.cmd"));
     }

@@ -53,6 +53,13 @@ record Markdown(
         here.filter(f -> f.toString().endsWith(".md")).sorted().forEach(files::add);
       }
     }
+    try (Stream<Path> modules = Files.list(InProcessCli.ROOT.resolve("extensions"))) {
+      modules
+          .map(module -> module.resolve("README.md"))
+          .filter(Files::exists)
+          .sorted()
+          .forEach(files::add);
+    }
     for (Path file : files) {
       pages.add(read(file));
     }

@@ -148,7 +148,7 @@ final class DocumentationTest {
         .contains("docs/README.md");
     Path docs = InProcessCli.ROOT.resolve("docs");
     assertThat(pages.stream().map(page -> docs.relativize(page.file()).toString()))
-        .filteredOn(name -> !name.startsWith("../") && !name.equals("README.md"))
+        .filteredOn(name -> name.matches("(\\.\\./extensions/|\\w).*") && !name.equals("README.md"))
         .hasSizeGreaterThan(10)
         .isSubsetOf(Markdown.read(docs.resolve("README.md")).links());
   }
@@ -157,7 +157,7 @@ final class DocumentationTest {
   @Test
   void everyPageThatTheSourcesNameShouldBeThere() {
     assertThat(
-            Pattern.compile("\\bdocs/[a-z/-]+\\.md\\b")
+            Pattern.compile("\\b(docs/[a-z/-]+|extensions/[a-z-]+/README)\\.md\\b")
                 .matcher(sources)
                 .results()
                 .map(r -> r.group())

@@ -33,9 +33,12 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
       List.of(
           of(EngineKind.TORCH, "gpu", "engine=torch"),
           of(EngineKind.SCRIPT, "pytorch", "model.kind=process"),
-          of(StageChoice.CHAIN, "stages", "stages.count=2"),
-          of(CoreChoice.CORE, "appendix/core", "core.layers=1"),
-          of(CoreChoice.CORE_ONLY, "appendix/core", "core.layers=1 core.weak-workers=[1]"),
+          of(StageChoice.CHAIN, "../extensions/stages/README", "stages.count=2"),
+          of(CoreChoice.CORE, "../extensions/core-models/README", "core.layers=1"),
+          of(
+              CoreChoice.CORE_ONLY,
+              "../extensions/core-models/README",
+              "core.layers=1 core.weak-workers=[1]"),
           of(FeedKind.EPOCHS, "epochs", "epochs=1"),
           of(Objective.PREFERENCES, "losses", "")
               .given(Facts.NONE.with(new Facts.Data(true, true))),
@@ -44,10 +47,13 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(Objective.OTHER, "appendix/methods#losses-for-classifiers", "loss.kind=noisy-softmax"),
           // No key asks for them: a worker's model and data show that it has some.
           of(SharedModelKind.PARTIAL, "appendix/tables", ""),
-          of(PathChoice.MODULES, "appendix/paths", "paths.modules=2"),
+          of(PathChoice.MODULES, "../extensions/paths/README", "paths.modules=2"),
           of(ExchangeKind.ASYNC, "concepts", "strategy=async"),
           of(ExchangeKind.SYNC, "concepts", SYNC),
-          of(RegionChoice.REGIONS, "appendix/regions", "strategy=async regions.names=[eu,us]"),
+          of(
+              RegionChoice.REGIONS,
+              "../extensions/regions/README",
+              "strategy=async regions.names=[eu,us]"),
           of(ExchangeKind.PEERS, "gossip", "strategy=gossip"),
           of(ExchangeKind.OWN, "bring-your-own", "strategy=com.example.MyStrategy"),
           of(Round.PHASES, "appendix/optimizers", "inner.optimizer=savic inner.global=true")
@@ -93,7 +99,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
               "mailbox=own mailboxes.own.policy=" + FickleMailbox.class.getName()),
           of(
               RegionChoice.SIMULATED,
-              "appendix/regions",
+              "../extensions/regions/README",
               "strategy=async simulation.regions.servers=true simulation.regions.count=2"),
           of(Refinement.FAULTS, "testing#injecting-faults", "faults.enabled=true"),
           of(Refinement.HISTORY, "testing", "history.record=true"),

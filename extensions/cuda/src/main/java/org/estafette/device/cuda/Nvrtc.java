@@ -88,7 +88,7 @@ final class Nvrtc implements KernelCompiler {
                     description(),
                     architecture / 10,
                     architecture % 10)
-                + " driver's; see docs/gpu.md for the folders searched)",
+                + " driver's; see extensions/cuda/README.md for the folders searched)",
             e);
       }
       throw e;

@@ -109,6 +109,7 @@ final class RegionExchange implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("NullAway") // The checker misses @Nullable on a nested type of another module.
   void on(WorkerMessage message) {
     switch (message) {
       case WorkerMessage.LiveWorkers m -> onMembers(m.live());

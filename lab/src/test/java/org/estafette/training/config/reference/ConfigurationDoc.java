@@ -126,6 +126,7 @@ public final class ConfigurationDoc {
     // Each choice that begins a line of the comment gets a line of its own in the table.
     text = text.replaceAll("\n\\s*(?=\"[\\w-]+\": [A-Z])", "<br>").replaceAll("\n\\s*", " ");
     return text.replaceAll("docs/((?:appendix/)?([a-z-]+))\\.md", "[$2]($1.md)")
+        .replaceAll("extensions/([a-z-]+)/README\\.md", "[$1](../$0)")
         .replace("|", "\\|");
   }
 

@@ -1,7 +1,6 @@
 package org.estafette.training.config.rule;
 
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.training.config.setting.Settings;
 

@@ -63,7 +63,8 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
 
   public static final Keys KEYS =
       new Keys()
-          .section("core", "A smaller model inside the full one (docs/appendix/core.md).")
+          .section(
+              "core", "A smaller model inside the full one (extensions/core-models/README.md).")
           .add(WIDTH, LAYERS, TRAINING, WEAK);
 
   /** That of a run. */

@@ -87,7 +87,8 @@ public record PathsSection(
   public static final Keys KEYS =
       new Keys()
           .section(
-              "paths", "A mixture of paths through alternative modules (docs/appendix/paths.md).")
+              "paths",
+              "A mixture of paths through alternative modules (extensions/paths/README.md).")
           .add(MODULES, LAYERS, PREFIX, TURN, RESCALE, SERVERS, PATIENCE, ROUTER);
 
   /** That of a run. */

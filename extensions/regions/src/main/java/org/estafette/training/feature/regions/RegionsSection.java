@@ -95,7 +95,7 @@ public record RegionsSection(
       new Keys()
           .section(
               "regions",
-              "A server for each region (HALoS, docs/appendix/regions.md). Only \"async\".")
+              "A server for each region (HALoS, extensions/regions/README.md). Only \"async\".")
           .add(NAMES, LOCAL, JOIN, SERVE, PUSHES, MERGE, RATE, MOMENTUM)
           .section(
               "simulation.regions",

@@ -87,7 +87,9 @@ public record StagesSection(
 
   public static final Keys KEYS =
       new Keys()
-          .section("stages", "A model whose layers are divided over machines (docs/stages.md).")
+          .section(
+              "stages",
+              "A model whose layers are divided over machines (extensions/stages/README.md).")
           .add(COUNT, LAYERS)
           .method(SCHEDULE, "flush", "The order of each stage's passes and updates.")
           .add(MICRO_BATCH, ACTIVATIONS)
