@@ -1,5 +1,6 @@
 package org.estafette.algorithm;
 
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,32 @@ public record PseudoGradient(
   /** The same push with another lease for Δ; the present one stays open. */
   public PseudoGradient with(Lease other) {
     return new PseudoGradient(header, other, report, outline);
+  }
+
+  /**
+   * The push as a queue gets it. A queue that reads the values of an outlined push must fail, or it
+   * would take the placeholder for Δ.
+   */
+  public PseudoGradient forQueue() {
+    return outline == null ? this : with(new Unreadable());
+  }
+
+  private static final class Unreadable implements Lease {
+
+    @Override
+    public FlatVector vector() {
+      throw new IllegalStateException(
+          "the queue reads the values of a push, but they travel in slices between the members"
+              + " (expected exchange.route = coordinator with such a queue)");
+    }
+
+    @Override
+    public Lease retain() {
+      return this;
+    }
+
+    @Override
+    public void close() {}
   }
 
   /** That of Δ. */

@@ -15,6 +15,7 @@ import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.mailbox.Admission;
@@ -214,7 +215,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       return;
     }
     history.received(now, node.id, node.incarnation, update);
-    switch (mailbox.offer(update)) {
+    switch (mailbox.offer(update instanceof PseudoGradient push ? push.forQueue() : update)) {
       case Admission.Refused(var reason) ->
           deliver(node, new Event.Rejected(update.header(), reason, now));
       case Admission.Superseded s -> history.ended(now, node.id, s.old(), Ending.SUPERSEDED);

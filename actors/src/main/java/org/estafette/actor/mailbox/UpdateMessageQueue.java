@@ -4,6 +4,7 @@ import akka.actor.ActorRef;
 import akka.dispatch.Envelope;
 import akka.dispatch.MessageQueue;
 import java.util.ArrayDeque;
+import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.mailbox.Admission;
@@ -57,7 +58,8 @@ public final class UpdateMessageQueue implements MessageQueue {
    */
   private Admission offer(Update update) {
     try {
-      Admission admission = updates.offer(update);
+      Admission admission =
+          updates.offer(update instanceof PseudoGradient push ? push.forQueue() : update);
       failures = 0;
       return admission;
     } catch (RuntimeException e) {

@@ -253,10 +253,10 @@ public final class ParameterServer implements Server {
         why = new Outcome.Refused(Refusal.TOO_STALE, "staleness=" + staleness);
       }
       if (why != null) {
-        push.discard();
         effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
         guard.refused(h, why, checked, effects);
         pacing.refused(push, why, at);
+        push.discard();
         refused.add(new RefusedPush(h, why));
         continue;
       }

@@ -390,6 +390,7 @@ final class ServerMailbox {
 
     @Override
     public void aggregate(List<Arrival> updates) {
+      needValues();
       if (updates.isEmpty() || server.plan.compensation() != 0) {
         throw misuse(
             "aggregates "

@@ -18,7 +18,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Update;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.mailbox.Admission;
+import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
@@ -36,6 +41,7 @@ import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.TinyRuns;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -321,6 +327,44 @@ final class DirectExchangeTest {
     assertThat(direct.notes()).contains(DIRECTLY).doesNotContain("all updates go through");
     direct.assertHasEveryPushOnce();
     assertThat(direct.seen()).allSatisfy(share -> assertThat(share).isBetween(0.9, 1.05));
+  }
+
+  /** A user's queue that looks at the values of each push. */
+  public static final class ReadingQueue implements UpdateQueue {
+    private final UpdateQueue queue;
+
+    public ReadingQueue(QueueOptions options) {
+      queue = new NewestFirstQueue(options);
+    }
+
+    @Override
+    public Admission offer(Update update) {
+      if (update instanceof PseudoGradient push) {
+        assertThat(push.delta().values().length()).isGreaterThan(1);
+      }
+      return queue.offer(update);
+    }
+
+    @Override
+    public @Nullable Update poll() {
+      return queue.poll();
+    }
+
+    @Override
+    public boolean ready() {
+      return queue.ready();
+    }
+
+    @Override
+    public int size() {
+      return queue.size();
+    }
+  }
+
+  @Test
+  void aQueueThatReadsValuesShouldBeToldWhichRouteHasThem() {
+    assertThatThrownBy(() -> run("mailbox=" + ConfigUtil.quoteString(ReadingQueue.class.getName())))
+        .hasStackTraceContaining("expected exchange.route = coordinator");
   }
 
   @ParameterizedTest
