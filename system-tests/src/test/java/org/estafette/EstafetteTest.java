@@ -1,5 +1,6 @@
 package org.estafette;
 
+import org.estafette.training.feature.privacy.PrivacySection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -109,7 +110,7 @@ final class EstafetteTest {
         TrainingConfig.defaults()
             .set("privacy.personal", List.of(Path.of("/a b"), "c"))
             .set("data.path", Path.of("/d/e"));
-    assertThat(config.open().run().config().features().privacy().personal())
+    assertThat(PrivacySection.of(config.open().run().config()).personal())
         .containsExactly("/a b", "c");
     assertThat(config.open().run().config().data().path()).isEqualTo("/d/e");
   }

@@ -26,10 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.estafette.training.config.section.FeatureSections;
 import org.estafette.training.config.section.ModelSection;
 
 /** The architecture rules, by name. */
@@ -127,7 +125,6 @@ final class Rules {
           "reward",
           "machine",
           "engine",
-          "feature.privacy",
           "exchange",
           "memory",
           "feature.core",
@@ -135,6 +132,7 @@ final class Rules {
           "feature.regions",
           "feature.stages",
           "run",
+          "feature.privacy",
           "validation",
           "files",
           "transport",
@@ -175,10 +173,6 @@ final class Rules {
           "cli.manage",
           "cli.model",
           "cli");
-
-  /** The sections of features, and the packages that hold each feature. */
-  private static final Map<String, List<String>> FEATURES =
-      new TreeMap<>(Map.of("privacy", List.of("feature.privacy", "migration.folder")));
 
   static final String BEHIND_PLATFORM = "only the platform knows the operating system";
 
@@ -326,10 +320,6 @@ final class Rules {
     rules.put(
         "packages of actors use only those before them",
         classes().that().resideInAnyPackage(ORDERED).should(new OnlyThoseBefore()));
-    FEATURES.forEach((section, folders) ->
-        rules.put(
-            "only the planner and its own folders read the section of " + section,
-            onlyCalledIn(FeatureSections.class, section, folders)));
     rules.put(
         "only the planner and the model ask whether a program has the model",
         onlyCalledIn(ModelSection.class, "external", List.of("model")));

@@ -22,7 +22,6 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.Settings;
-import org.estafette.training.feature.privacy.PrivateResume;
 import org.estafette.training.feed.ConfigSource;
 import org.estafette.training.feed.DataExtension;
 import org.estafette.training.feed.DataUse;
@@ -92,8 +91,10 @@ public record OpenedRun(
   static OpenedRun resumed(
       RunFolder folder, Supplier<RunConfig> before, RunConfig config, DataCheck.Occasion occasion)
       throws IOException {
-    PrivateResume.check(folder, config);
-    Extensions.all(RunExtension.class).forEach(extension -> extension.checkResume(before, config));
+    for (RunExtension extension : Extensions.all(RunExtension.class)) {
+      extension.checkRecords(folder, config);
+      extension.checkResume(before, config);
+    }
     DataExtension.of(config).ifPresent(data -> data.checkResume(before.get(), config));
     boolean hasEpochs = !config.epochs().off() || config.data().size() > 0;
     RunConfig now = hasEpochs ? ResumedEpochs.asBegun(before.get(), config) : config;

@@ -21,7 +21,6 @@ import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.feature.privacy.PrivateRun;
 import org.estafette.training.files.DataManifest;
 import org.estafette.training.memory.MemoryEstimate;
 import org.estafette.training.method.ConfiguredMethods;
@@ -122,15 +121,8 @@ public final class RecordedRun implements AutoCloseable {
       if (parts.budget().measuresTokens()) { // The scripts choose their batches themselves.
         monitor.follow(new IdenticalLosses(notices));
       }
-      PrivateRun.start(
-          folder,
-          parts.config(),
-          parts.privacy(),
-          parts.budget(),
-          !fenced,
-          StateCheckpoints::simulated,
-          notices);
-      monitor.reportPrivacy(parts.privacy().epsilon());
+      parts.privacy().start(folder, parts.budget(), !fenced, notices);
+      parts.privacy().account().ifPresent(account -> monitor.reportPrivacy(account::epsilon));
       if (resumed != null) {
         ResumedRecords records = new ResumedRecords(folder, resumed, past);
         records.restore(monitor, metrics, board);
@@ -399,7 +391,7 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   private @Nullable PrivacySpent privacy(RunMonitor.Snapshot end) {
-    return end.epsilon() == null ? null : parts.privacy().spent(end.epsilon());
+    return end.epsilon() == null ? null : parts.privacy().account().orElseThrow().spent(end.epsilon());
   }
 
   private static String relative(RunFolder folder, Path checkpoint) {

@@ -47,7 +47,7 @@ public final class TaskSettings {
    */
   public static void refuseFixedParts(Settings run) {
     Stream.concat(
-            Stream.of("gateway.machines", "cluster.join", "data.table.sites", "privacy"),
+            Stream.of("gateway.machines", "cluster.join", "data.table.sites"),
             Extensions.all(SectionProvider.class).stream()
                 .flatMap(extension -> extension.aboutMachines().stream()))
         .flatMap(run::in)

@@ -118,7 +118,7 @@ public final class ServerOutput {
       throws IOException {
     SummaryPrinter.print(out, detail, folder, config, summary, ended.checkpoint());
     // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
-    boolean complete = ended.finished() && !Privacy.of(config).contains(Privacy.NOISE);
+    boolean complete = ended.finished() && !Privacy.hasBudget(config);
     if (back != null) {
       SummaryPrinter.rollback(back, repeated).forEach(out::println);
     } else if (ended.checkpoint() != null

@@ -196,7 +196,7 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
             metric == null ? Objective.measure(config) : metric,
             budget == null ? Budget.DEFAULT : budget);
     check(request, plan.space());
-    if (Privacy.of(config).contains(Privacy.NOISE)) {
+    if (Privacy.hasBudget(config)) {
       out.println(
           Notice.caution("each trial spends the privacy budget anew; the sweep has no bound")
               .indented());

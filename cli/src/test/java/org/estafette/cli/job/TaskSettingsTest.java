@@ -1,7 +1,6 @@
 package org.estafette.cli.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -87,13 +86,6 @@ final class TaskSettingsTest {
     assertThat(first.difference(folder)).isEqualTo("the run began without --job");
     first.write(folder);
     assertThat(other.difference(folder)).isEqualTo("seed is 2 here, and 1 in the run");
-  }
-
-  @Test
-  void privacyShouldBeRefused() {
-    assertThatThrownBy(
-            () -> TaskSettings.refuseFixedParts(ConfigReader.set(pairs("privacy.epsilon=8"))))
-        .hasMessageStartingWith("--job with privacy.epsilon");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package org.estafette.training.plan;
 
+import org.estafette.training.feature.privacy.PrivacyChoice;
 import java.util.List;
 import org.estafette.training.feature.core.CoreChoice;
 import org.estafette.training.feature.paths.PathChoice;
@@ -58,9 +59,9 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(ExchangeKind.OWN, "bring-your-own", "strategy=com.example.MyStrategy"),
           of(Round.PHASES, "appendix/optimizers", "inner.optimizer=savic inner.global=true")
               .on(SYNC),
-          of(Privacy.NOISE, "privacy", "privacy.epsilon=8").on(SYNC),
-          of(Privacy.MASKS, "privacy", "privacy.secure-aggregation=true").on(SYNC),
-          of(Privacy.PERSONAL, "privacy", "privacy.personal=[head]"),
+          of(PrivacyChoice.NOISE, "privacy", "privacy.epsilon=8").on(SYNC),
+          of(PrivacyChoice.MASKS, "privacy", "privacy.secure-aggregation=true").on(SYNC),
+          of(PrivacyChoice.PERSONAL, "privacy", "privacy.personal=[head]"),
           of(Refinement.CURRICULUM, "appendix/methods#curricula", "data.order=curriculum"),
           of(Refinement.TRANSFORM, "epochs", "data.transform=token-noise"),
           of(Refinement.PARTITION, "configuration", "data.partition=dirichlet"),

@@ -24,7 +24,6 @@ import org.estafette.training.config.section.Epochs;
 import org.estafette.training.config.section.EvaluationSection;
 import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.config.section.FaultsSection;
-import org.estafette.training.config.section.FeatureSections;
 import org.estafette.training.config.section.FilesSection;
 import org.estafette.training.config.section.GatewaySection;
 import org.estafette.training.config.section.GraceSection;
@@ -39,7 +38,6 @@ import org.estafette.training.config.section.NetworkSections;
 import org.estafette.training.config.section.OuterSection;
 import org.estafette.training.config.section.OutputSections;
 import org.estafette.training.config.section.PeersSection;
-import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.section.RewardsSection;
 import org.estafette.training.config.section.RunKeys;
@@ -83,7 +81,6 @@ public record RunConfig(
     RewardsSection rewards,
     ScheduleSection schedule,
     ModelSection model,
-    FeatureSections features,
     DataSection data,
     MailboxSection mailbox,
     OutputSections output,
@@ -134,7 +131,6 @@ public record RunConfig(
         RewardsSection.read(v),
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
-        new FeatureSections(PrivacySection.read(v)),
         DataSection.read(v, strategy),
         MailboxSection.read(v),
         new OutputSections(

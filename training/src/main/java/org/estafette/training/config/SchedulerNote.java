@@ -26,8 +26,7 @@ final class SchedulerNote {
           "schedule",
           "topology",
           "gossip",
-          "relay",
-          "privacy");
+          "relay");
 
   private SchedulerNote() {}
 

@@ -20,7 +20,6 @@ import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.RunSize;
 import org.estafette.training.plan.Choice;
 import org.estafette.training.plan.Objective;
-import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.Refinement;
 import org.estafette.training.plan.RunPlan;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +55,12 @@ public interface Engine extends AutoCloseable {
       Consumer<Notice> notices) {
     /**
      * Whether the data and the methods allow steps on parts of batches. Another loss may rely on
-     * the size of its batches, and the noise of privacy is chosen for whole ones.
+     * the size of its batches.
      */
     public boolean allowsParts() {
       return feed.divisible()
           && Stream.<Choice>of(
-                  Objective.OTHER, Refinement.GLOBAL_BATCH, Privacy.NOISE, Privacy.MASKS)
+                  Objective.OTHER, Refinement.GLOBAL_BATCH)
               .noneMatch(plan::has)
           && plan.choices().stream().noneMatch(Choice::needsWholeBatches)
           && DeviceTrainer.allowsParts(

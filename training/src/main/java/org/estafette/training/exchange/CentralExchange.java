@@ -21,7 +21,6 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StrategyWords;
 import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.engine.Engine;
-import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.plan.EngineKind;
@@ -48,7 +47,7 @@ public non-sealed class CentralExchange extends Exchange {
 
   /** The server of run {@code run}. It owns {@code parameters} from now on. */
   public final Server newServer(long run, Float32Vector parameters) {
-    return newServer(run, parameters, ConfiguredPrivacy.randomKey());
+    return newServer(run, parameters, Protection.randomKey());
   }
 
   /**
@@ -64,7 +63,7 @@ public non-sealed class CentralExchange extends Exchange {
           new ParameterServer(plan, parameters, newOuter(), ConfiguredMailbox.method(config));
       return mayBeDirect() ? setup().codecs().direct(server, run) : encoding(server);
     }
-    ConfiguredPrivacy privacy = setup().privacy();
+    Protection privacy = setup().privacy();
     return encoding(
         privacy.unmasking(
             ParameterServer.synchronous(
@@ -138,7 +137,7 @@ public non-sealed class CentralExchange extends Exchange {
    */
   public final ServerWorker newWorker(
       long run, double timeout, double secondsPerStep, @Nullable PushEncoder encoder) {
-    return newWorker(run, timeout, secondsPerStep, encoder, ConfiguredPrivacy.randomKey());
+    return newWorker(run, timeout, secondsPerStep, encoder, Protection.randomKey());
   }
 
   /** A worker for a script that has made its own initial parameters. */
@@ -149,7 +148,7 @@ public non-sealed class CentralExchange extends Exchange {
         .privacy()
         .protect(
             setup().codecs().encoding(plain, encoder, config.exchange().stepAhead(), own),
-            ConfiguredPrivacy.randomKey());
+            Protection.randomKey());
   }
 
   /**

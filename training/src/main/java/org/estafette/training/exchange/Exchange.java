@@ -8,7 +8,6 @@ import org.estafette.memory.Footprint;
 import org.estafette.training.config.ChannelTerm;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.engine.Engine;
-import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.method.ConfiguredCodecs;
 import org.estafette.training.model.ModelSpec;
@@ -24,7 +23,7 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
       Feed feed,
       ModelSpec model,
       ConfiguredCodecs codecs,
-      ConfiguredPrivacy privacy) {
+      Protection privacy) {
     /** The run's settings. */
     public RunConfig config() {
       return plan.config();

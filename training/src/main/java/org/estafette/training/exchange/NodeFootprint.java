@@ -6,7 +6,6 @@ import org.estafette.memory.Precision;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.method.ConfiguredCodecs;
 import org.estafette.training.method.ConfiguredMethods;
-import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.RunPlan;
 
 /**
@@ -117,7 +116,7 @@ public final class NodeFootprint {
 
   /** Vectors in which pushes are combined before the outer step. */
   public int aggregates() {
-    int masked = plan.has(Privacy.MASKS) ? workers() : 0;
+    int masked = plan.masksPushes() ? workers() : 0;
     return masked + (config.synchronous() || !config.server().outer().mean() ? 1 : 0);
   }
 

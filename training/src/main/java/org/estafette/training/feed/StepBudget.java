@@ -1,5 +1,6 @@
 package org.estafette.training.feed;
 
+import org.estafette.training.plan.Privacy;
 import java.util.Locale;
 import java.util.Objects;
 import org.estafette.algorithm.data.Batch;
@@ -137,7 +138,7 @@ public final class StepBudget {
   private static boolean areGiven(RunConfig config) {
     return !config.hasDefault("tokens")
         || config.isSet("tokens")
-        || !config.hasDefault("privacy.epsilon");
+        || Privacy.hasBudget(config);
   }
 
   /** Counting packs every epoch of examples, so an endless run gets an estimate. */

@@ -43,7 +43,6 @@ public record WorkerChoice(int count, String reason) {
       List.of(
           "strategy",
           "workers.speeds",
-          "privacy",
           "faults",
           "shards",
           "grace",

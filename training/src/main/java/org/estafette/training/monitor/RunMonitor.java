@@ -968,7 +968,7 @@ public final class RunMonitor {
   }
 
   /** Also reports the ε spent. */
-  public void reportPrivacy(@Nullable DoubleSupplier epsilon) {
+  public void reportPrivacy(DoubleSupplier epsilon) {
     privacy = epsilon;
     snapshot = takeSnapshot(snapshot.seconds());
   }

@@ -6,10 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.algorithm.loss.Dpo;
-import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
-import org.estafette.training.config.section.PrivacySection;
 
 /** What single choices ask of their values, of the data and of the model. */
 final class Limits {
@@ -82,25 +80,6 @@ final class Limits {
                 model != null && !model.decoder() && plan.engine() == EngineKind.JAVA,
                 "--reward with a model whose layers are not known (expected a built-in language"
                     + " model)"));
-  }
-
-  static Optional<String> epsilon(RunPlan plan) {
-    PrivacySection keys = plan.config().features().privacy();
-    double least = PrivacyAccountant.minEpsilon(keys.delta());
-    return when(
-        keys.epsilon() < least,
-        "estafette.privacy.epsilon = %s with delta = %s (expected at least %.3g: no amount of noise"
-            + " achieves less)",
-        keys.epsilon(),
-        keys.delta(),
-        least);
-  }
-
-  static Optional<String> pairsOfWorkers(RunPlan plan) {
-    return when(
-        plan.config().workers().count() < 2,
-        "estafette.privacy.secure-aggregation with workers.count = 1 (expected at least 2: masks"
-            + " are agreed between pairs of workers)");
   }
 
   /** PyTorch has the language models of transformers, and DPO as its loss of preferences. */

@@ -34,4 +34,9 @@ public interface PlanExtension {
   default boolean mayDivide(RunConfig config) {
     return false;
   }
+
+  /** See {@link Privacy#hasBudget}. */
+  default boolean spendsBudget(RunConfig config) {
+    return false;
+  }
 }

@@ -62,7 +62,7 @@ public final class Planner {
     } else {
       choices.add(ConfiguredMethods.hasPhases(config) ? Round.PHASES : Round.ONE_EXCHANGE);
       List<Choice> measures = ofExtensions(Question.PRIVACY, config, facts);
-      choices.addAll(measures.isEmpty() ? Privacy.of(config) : measures);
+      choices.addAll(measures.isEmpty() ? List.of(Privacy.NONE) : measures);
       choices.addAll(Refinement.of(config, facts));
       choices.addAll(ofExtensions(null, config, facts));
     }

@@ -70,7 +70,16 @@ public final class RunPlan {
 
   /** Whether the server may only see the pushes of a round together. */
   public boolean hidesPushes() {
-    return has(Privacy.NOISE) || has(Privacy.MASKS);
+    return privacyLacks(Capability.VISIBLE_PUSHES);
+  }
+
+  /** Whether pushes are masked, so that the server keeps each until it has them all. */
+  public boolean masksPushes() {
+    return privacyLacks(Capability.PLAIN_PUSHES);
+  }
+
+  private boolean privacyLacks(Capability capability) {
+    return choices.stream().anyMatch(c -> c.terms().question() == Question.PRIVACY && !c.offers(capability));
   }
 
   /** Whether workers may be chains of stages: all of them, or those that are short of memory. */

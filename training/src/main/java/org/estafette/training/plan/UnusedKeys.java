@@ -117,12 +117,6 @@ public final class UnusedKeys {
               "inner.optimizer",
               "a gossip.method that has no optimizer of its own",
               c -> ConfiguredPeers.optimizer(c).isEmpty()),
-          new Rule("privacy.clip", "privacy.epsilon", UnusedKeys::addsNoise),
-          new Rule("privacy.delta", "privacy.epsilon", UnusedKeys::addsNoise),
-          new Rule("privacy.noise", "privacy.epsilon", UnusedKeys::addsNoise),
-          new Rule("privacy.sampling", "privacy.epsilon", UnusedKeys::addsNoise),
-          new Rule(
-              "privacy.range", "privacy.secure-aggregation", c -> c.features().privacy().masked()),
           new Rule("gateway.host", "--invite", RunConfig::hasInvitation),
           new Rule("gateway.port", "--invite", RunConfig::hasInvitation),
           new Rule(
@@ -154,10 +148,6 @@ public final class UnusedKeys {
 
   private static boolean hasRows(RunConfig config) {
     return MethodKind.DATA.provider(config.data().kind()) instanceof RowProvider;
-  }
-
-  private static boolean addsNoise(RunConfig config) {
-    return config.features().privacy().differentiallyPrivate();
   }
 
   private static boolean weights(RunConfig config, String name) {

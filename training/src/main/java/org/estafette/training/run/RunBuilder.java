@@ -1,5 +1,6 @@
 package org.estafette.training.run;
 
+import org.estafette.training.exchange.Protection;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -28,7 +29,6 @@ import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.exchange.OptimizerSnapshot;
-import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.machine.ConfiguredThreads;
@@ -142,7 +142,7 @@ public final class RunBuilder {
       if (machine != null) {
         engine.keepToPlan(machine.memory().spareBytes(), machine.memory().need().gpu());
       }
-      ConfiguredPrivacy privacy = new ConfiguredPrivacy(plan, model.layout(), feed.budget()::steps);
+      Protection privacy = Extensions.first(RunExtension.class, e -> e.protection(plan, model.layout(), feed.budget()::steps)).orElse(Protection.NONE);
       ConfiguredCodecs codecs =
           new ConfiguredCodecs(config, model.layout(), devices.of(0), initial(config, model, size));
       Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
@@ -157,7 +157,7 @@ public final class RunBuilder {
           model,
           engine,
           exchange,
-          privacy.budget(),
+          privacy,
           new Lazy<>(() ->
               plan.allowsChains()
                   ? Extensions.first(

@@ -1,5 +1,10 @@
 package org.estafette.training.run;
 
+import java.io.IOException;
+import java.util.function.LongSupplier;
+import org.estafette.training.record.RunFolder;
+import org.estafette.memory.Layout;
+import org.estafette.training.exchange.Protection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -58,8 +63,16 @@ public interface RunExtension {
   /** Tells the user what a new run of that many steps has to expect of this extension. */
   default void announce(RunConfig config, long steps, Consumer<Notice> notices) {}
 
+  /** What protects the workers of a run that has so many local steps. */
+  default Optional<Protection> protection(RunPlan plan, Layout layout, LongSupplier steps) {
+    return Optional.empty();
+  }
+
   /** Refuses to resume a run with settings that it cannot change to. */
   default void checkResume(Supplier<RunConfig> before, RunConfig now) {}
+
+  /** Refuses to resume a run with settings that what it has recorded rules out. */
+  default void checkRecords(RunFolder folder, RunConfig now) throws IOException {}
 
   /** Refuses a run that cannot start its {@code workers.count} workers itself. */
   default void checkLocal(RunConfig config) {}

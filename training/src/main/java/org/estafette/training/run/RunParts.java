@@ -1,5 +1,6 @@
 package org.estafette.training.run;
 
+import org.estafette.training.exchange.Protection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -13,7 +14,6 @@ import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.exchange.ModuleExchange;
-import org.estafette.training.feature.privacy.PrivacyBudget;
 import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.StepBudget;
@@ -35,7 +35,7 @@ import org.estafette.training.score.RewardProcess;
  * @param config the plan's, and the one to record; later also with the node's own address
  * @param rewards empty unless the run learns from them here
  * @param functions runs the functions among rewards and scores
- * @param privacy the budget of differential privacy, to which the server charges rounds
+ * @param privacy what protects the workers, with the account of what the run has spent
  * @param chains see {@link #stages}
  * @param machine how the run fits into this machine; empty if that was not asked
  * @param leastMemory what a node must have at least, for those that have yet to fetch the model
@@ -49,7 +49,7 @@ public record RunParts(
     ConfiguredModel model,
     Engine engine,
     Exchange exchange,
-    PrivacyBudget privacy,
+    Protection privacy,
     Supplier<Optional<Pipeline>> chains,
     Optional<MachinePlan> machine,
     ConfiguredThreads threads,

@@ -1,5 +1,6 @@
 package org.estafette.training.run;
 
+import org.estafette.training.exchange.Protection;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -40,8 +41,6 @@ import org.estafette.training.checkpoint.WriteGuard;
 import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.fault.CrashInjection;
-import org.estafette.training.feature.privacy.PrivacyBudget;
-import org.estafette.training.feature.privacy.SavedPrivacy;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.migration.EarlierFields;
 import org.estafette.training.model.ConfiguredModel;
@@ -76,7 +75,7 @@ public final class StateCheckpoints {
   private final SavedModel model;
   private final @Nullable ModuleExchange paths;
   private final String run;
-  private final PrivacyBudget privacy;
+  private final Protection privacy;
   private final CheckpointPlace place;
   private final ScriptFiles scriptFiles;
   private final Optional<SavedOptimizer> inner;
@@ -215,7 +214,7 @@ public final class StateCheckpoints {
 
   /** Whether the run has a privacy budget. */
   public boolean ofPrivateRun() {
-    return privacy.limited();
+    return privacy.account().isPresent();
   }
 
   /**
@@ -442,8 +441,8 @@ public final class StateCheckpoints {
     describeModel(b);
     scriptFiles.addTo(b);
     GuardState guard = state.guard();
-    if (privacy.limited()) {
-      b.file(SavedPrivacy.FILE, privacy.saved().json());
+    if (ofPrivateRun()) {
+      privacy.account().orElseThrow().files().forEach(b::file);
       // The norms of single pushes have no noise, and the guard of such a run does not use them.
       guard = new GuardState(List.of(), guard.refusedInARow(), guard.suspects(), List.of());
     }

@@ -55,7 +55,6 @@ import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.LineAdvice;
 import org.estafette.training.monitor.RunMonitor;
-import org.estafette.training.plan.Privacy;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunParts;
@@ -666,7 +665,7 @@ public final class SimulatedRun implements AutoCloseable {
         || config.simulation().parameters() > 0
         || overlapped
         || config.exchange().overlap() == ExchangeSection.Overlap.ON
-        || parts.plan().has(Privacy.MASKS)
+        || parts.plan().masksPushes()
         || servers > 0
         || ownMailbox
         || simulator instanceof PeerSimulator;

@@ -340,7 +340,7 @@ public final class RunJudge {
   }
 
   private String whyShorter() {
-    if (Privacy.of(config).contains(Privacy.NOISE)) {
+    if (Privacy.hasBudget(config)) {
       return ": the privacy budget does not cover another round";
     }
     if (EngineKind.of(config) == EngineKind.SCRIPT) {

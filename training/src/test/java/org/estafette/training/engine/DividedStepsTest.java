@@ -152,7 +152,6 @@ final class DividedStepsTest {
     "inner.gradient.source=zo-sgd, true",
     "inner.optimizer=entropy-sgd, true",
     "strategy=sync local-steps.schedule=global-batch, true",
-    "strategy=sync privacy.secure-aggregation=true workers.count=3, true",
   })
   void whatNeedsWholeBatchesShouldSaySo(String settings, boolean divisibleData) throws IOException {
     try (RunParts parts = open(Data.TEXT_BY_TOKENS, settings)) {

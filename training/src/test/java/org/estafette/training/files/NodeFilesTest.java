@@ -195,7 +195,7 @@ final class NodeFilesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"files.serve-data, false", "privacy.secure-aggregation, true", "privacy.epsilon, 3"})
+  @CsvSource("files.serve-data, false")
   void shouldCheckButNotServeDataThatTheRunKeepsToItself(String key, String value)
       throws IOException {
     TwoDisks.Run run =

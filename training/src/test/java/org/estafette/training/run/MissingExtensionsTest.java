@@ -30,6 +30,7 @@ final class MissingExtensionsTest {
     "regions.pushes, 4, regions.pushes",
     "core.layers, 1, core.layers",
     "privacy.secure-aggregation, true, privacy.secure-aggregation",
+    "privacy.epsilon, 8, privacy.epsilon",
     "privacy.personal, [ln_f], privacy.personal"
   })
   void aRunShouldBeRefusedInsteadOfTrainingWithoutWhatItNames(

@@ -239,14 +239,6 @@ final class SimulatedLinesTest {
   }
 
   @Test
-  void overlappedSynchronousRoundsShouldRefuseMasks() {
-    assertThatThrownBy(
-            () -> run("strategy=sync exchange.overlap=true privacy.secure-aggregation=true"))
-        .hasMessageContaining("exchange.overlap")
-        .hasMessageContaining("privacy.secure-aggregation");
-  }
-
-  @Test
   void aMiniatureShouldLoadTheLinesAsItsModelWouldAndPayForItsProcessors() throws Exception {
     Outcome plain = run(HOMES);
     double parameters = plain.model() / Float.BYTES;

@@ -1,5 +1,6 @@
 package org.estafette.training.simulation;
 
+import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -54,7 +55,7 @@ class PrivateRunsTest {
 
   private static RunMonitor run(RunParts parts) {
     RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
-    monitor.reportPrivacy(parts.privacy().epsilon());
+    parts.privacy().account().ifPresent(account -> monitor.reportPrivacy(account::epsilon));
     try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();
       run.run(() -> false, at -> {});
@@ -103,7 +104,7 @@ class PrivateRunsTest {
             key,
             value)) {
       RunMonitor monitor = run(parts);
-      long rounds = parts.privacy().account().rounds();
+      long rounds = ((ConfiguredPrivacy) parts.privacy()).budget().account().rounds();
       assertThat(rounds).isGreaterThanOrEqualTo(10);
       assertThat(monitor.now().epsilon())
           .isCloseTo(new PrivacyAccountant(noise, chance).epsilon(rounds, 1e-5), within(1e-9));
@@ -113,7 +114,7 @@ class PrivateRunsTest {
   @Test
   void aResumedRunShouldKeepItsNoiseUnlessRoundsWereLost() throws Exception {
     try (RunParts parts = parts("privacy.epsilon", "8")) {
-      PrivacyBudget budget = parts.privacy();
+      PrivacyBudget budget = ((ConfiguredPrivacy) parts.privacy()).budget();
       PrivateMean.Plan first = budget.plan();
       budget.resume(new PrivacyAccount(List.of(first.cost(30))), 30, 3000);
       assertThat(budget.plan()).isEqualTo(first);

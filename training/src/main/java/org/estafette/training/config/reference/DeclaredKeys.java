@@ -32,7 +32,6 @@ import org.estafette.training.config.section.ManagementSection;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.section.OuterSection;
 import org.estafette.training.config.section.PeersSection;
-import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.section.RewardsSection;
 import org.estafette.training.config.section.RunKeys;
@@ -61,7 +60,6 @@ public final class DeclaredKeys {
           .include(OuterSection.KEYS)
           .section("guard", "What the server refuses, explained in docs/assumptions.md.")
           .add(GuardPlan.OPTIONS)
-          .include(PrivacySection.KEYS)
           .include(StalenessSection.KEYS)
           .include(GraceSection.KEYS)
           .include(ShardsSection.KEYS)

@@ -172,7 +172,7 @@ final class CrowdRules {
         && (run.hasStrategy("async") || hasUsualRounds(run))
         && Extensions.all(RuleProvider.class).stream()
             .noneMatch(other -> other.excludesScheduler(run))
-        && Stream.of("privacy.epsilon", "schedule.scope").allMatch(run::hasDefault);
+        && run.hasDefault("schedule.scope");
   }
 
   private static boolean isScript(Draft run) {
@@ -226,8 +226,7 @@ final class CrowdRules {
     return run.hasStrategy("sync")
         && byAgreement(run)
         && run.is("exchange.codec", "auto")
-        && !TuningRules.mayHavePhases(run)
-        && run.hasDefault("privacy.secure-aggregation");
+        && !TuningRules.mayHavePhases(run);
   }
 
   /** Whether several workers are weighed by agreement, now or once they have joined. */

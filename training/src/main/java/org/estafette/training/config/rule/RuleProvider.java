@@ -33,6 +33,11 @@ public interface RuleProvider {
     return List.of();
   }
 
+  /** Whether the outer step of this run must be the plain mean of a round. */
+  default boolean needsMean(Draft run) {
+    return false;
+  }
+
   /** Its choices of tuning that come after all others, when the length of a round is known. */
   default List<Rule> lastTuning() {
     return List.of();

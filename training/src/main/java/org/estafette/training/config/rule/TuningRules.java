@@ -23,7 +23,6 @@ import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.section.InnerSection;
 import org.estafette.training.config.section.ModelSection;
-import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.section.RunKeys;
 import org.estafette.training.config.section.ScheduleSection;
 
@@ -70,7 +69,6 @@ public final class TuningRules {
 
   private static final List<Rule> OTHER_ROUNDS =
       List.of(
-          keep(COUNT, TuningRules::isPrivate, "every round adds noise for privacy").listed(),
           keep(
                   COUNT,
                   TuningRules::resets,
@@ -80,8 +78,7 @@ public final class TuningRules {
                   COUNT,
                   run -> run.isGiven("local-steps.least") && isAsync(run),
                   "the number of local steps needs room above local-steps.least")
-              .listed(),
-          keep(SCHEDULE, TuningRules::isPrivate, "the noise is planned for equal rounds").listed());
+              .listed());
 
   private static final List<Rule> OPTIMIZER =
       List.of(
@@ -184,11 +181,6 @@ public final class TuningRules {
               .detail(),
           keep(
                   "exchange.codec",
-                  run -> run.values().get(PrivacySection.MASKED),
-                  "secure aggregation cannot use compressed updates")
-              .listed(),
-          keep(
-                  "exchange.codec",
                   TuningRules::mayHavePhases,
                   "this optimizer's vectors may not be compressed")
               .detail(),
@@ -218,8 +210,7 @@ public final class TuningRules {
                   run ->
                       isFineTuning(run)
                           && isAsync(run)
-                          && run.is(SCHEDULE, "by-cost")
-                          && !isPrivate(run),
+                          && run.is(SCHEDULE, "by-cost"),
                   "a worker that would delay the end of a fine-tune may be left out")
               .detail(),
           compute(
@@ -342,8 +333,7 @@ public final class TuningRules {
   /** Not if the user says how pushes are combined, or if they must be a plain mean. */
   static boolean choosesMerging(Draft run) {
     return (isAsync(run) || run.hasStrategy("sync"))
-        && !isPrivate(run)
-        && !run.values().get(PrivacySection.MASKED)
+        && Extensions.all(RuleProvider.class).stream().noneMatch(other -> other.needsMean(run))
         && !mayHavePhases(run)
         && !run.is(SCHEDULE, "global-batch")
         && run.hasDefault("outer.averaging")
@@ -376,10 +366,6 @@ public final class TuningRules {
   /** A user's server may know neither encoded pushes nor a weight that is not a number. */
   private static boolean hasOwnStrategy(Draft run) {
     return run.values().text("strategy").contains(".");
-  }
-
-  private static boolean isPrivate(Draft run) {
-    return !run.is("privacy.epsilon", "off");
   }
 
   private static boolean resets(Draft run) {

@@ -40,10 +40,9 @@ public record FilesSection(boolean serveData, long cacheSize) {
   }
 
   public static FilesSection read(SectionReader v) {
-    PrivacySection privacy = PrivacySection.read(v);
-    boolean table = Extensions.all(Secrecy.class).stream().anyMatch(s -> s.withholdsData(v));
+    boolean secret = Extensions.all(Secrecy.class).stream().anyMatch(s -> s.withholdsData(v));
     return new FilesSection(
-        v.get(SERVE_DATA).orElse(!table && !privacy.differentiallyPrivate() && !privacy.masked()),
+        v.get(SERVE_DATA).orElse(!secret),
         v.get(CACHE_SIZE));
   }
 }

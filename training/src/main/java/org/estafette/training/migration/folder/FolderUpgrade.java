@@ -1,5 +1,8 @@
 package org.estafette.training.migration.folder;
 
+import com.typesafe.config.ConfigFactory;
+import org.estafette.training.migration.FalsePrivacy;
+import org.estafette.training.config.key.Extensions;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
@@ -12,11 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.cache.CacheLock;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
-import org.estafette.training.checkpoint.PrivacyLedger;
 import org.estafette.training.migration.FolderFormat;
 import org.estafette.training.record.RunFolder;
 
@@ -26,6 +27,12 @@ import org.estafette.training.record.RunFolder;
  * the earlier format that means the same, and the next one completes it.
  */
 public final class FolderUpgrade {
+  /** The service by which an extension upgrades its own files. */
+  public interface Part {
+    /** The new text of each file of an earlier folder that must change. */
+    Map<Path, String> upgraded(RunFolder folder) throws IOException;
+  }
+
   private FolderUpgrade() {}
 
   /**
@@ -55,11 +62,12 @@ public final class FolderUpgrade {
     if (!FolderFormat.isEarlier(folder.config())) {
       return files;
     }
-    List<Rounds> unrecorded = EarlierSpending.unrecorded(folder);
-    if (!unrecorded.isEmpty()) {
-      PrivacyLedger ledger = new PrivacyLedger(folder);
-      files.put(
-          ledger.file(), PrivacyLedger.lines(ledger.read()) + PrivacyLedger.lines(unrecorded));
+    List<Part> parts = Extensions.all(Part.class);
+    if (parts.isEmpty() && FalsePrivacy.isOn(ConfigFactory.parseString(folder.readConfig()), "privacy.epsilon")) {
+      throw Extensions.missing("privacy.epsilon"); // The upgrade would lose what the run has spent.
+    }
+    for (Part part : parts) {
+      files.putAll(part.upgraded(folder));
     }
     files.put(folder.config(), folder.readConfig());
     return files;

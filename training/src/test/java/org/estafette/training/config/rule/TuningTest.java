@@ -134,13 +134,6 @@ final class TuningTest {
     assertThat(inner(resumed)).isEqualTo("adamw 0.003");
   }
 
-  @Test
-  void privateRoundsShouldBeFewAndEqual() {
-    RunConfig config = with("strategy=sync", "privacy.epsilon=8");
-    assertThat(config.localSteps().count()).isEqualTo(20);
-    assertThat(config.localSteps().schedule().name()).isEqualTo("fixed");
-  }
-
   private static Path record(RunConfig config, Path dir) throws IOException {
     return Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(config));
   }
@@ -181,14 +174,6 @@ final class TuningTest {
         .isEqualTo("muon 0.01");
     assertThat(inner(ConfigReader.recorded(run, ConfigReader.set(Map.of("workers.count", "8")))))
         .isEqualTo("muon 0.014");
-    RunConfig noisy = with("strategy=sync", "privacy.epsilon=8");
-    assertThat(
-            ConfigReader.recorded(
-                    record(noisy, Files.createDirectory(dir.resolve("private"))),
-                    ConfigReader.set(Map.of("privacy.epsilon", "16")))
-                .localSteps())
-        .as("a larger budget")
-        .isEqualTo(noisy.localSteps());
     assertThat(
             ConfigReader.recorded(run, ConfigReader.set(Map.of("outer.rule", "adamw")))
                 .server()

@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.privacy.PrivacyAccount;
-import org.estafette.training.checkpoint.PrivacyLedger;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.RunFolder;
 
@@ -29,7 +27,7 @@ public final class PrivateResume {
    * @throws ConfigException if its budget is spent, or its ε would no longer be true
    */
   public static void check(RunFolder folder, RunConfig config) throws IOException {
-    boolean wanted = config.features().privacy().differentiallyPrivate();
+    boolean wanted = PrivacySection.of(config).differentiallyPrivate();
     if (hadNoServer(folder)) {
       checkNeverPrivate(folder, config);
       return;
@@ -46,7 +44,7 @@ public final class PrivateResume {
                 Locale.ROOT,
                 "estafette.privacy.epsilon = %s, but the run in %s has trained without noise"
                     + " (expected off: no epsilon holds for its model); %s",
-                config.features().privacy().epsilon(),
+                PrivacySection.of(config).epsilon(),
                 folder.path(),
                 NEW_RUN));
       }
@@ -75,7 +73,7 @@ public final class PrivateResume {
 
   /** Only a server adds noise, so neither the settings nor the ledger of such a run count. */
   private static void checkNeverPrivate(RunFolder folder, RunConfig config) {
-    PrivacySection privacy = config.features().privacy();
+    PrivacySection privacy = PrivacySection.of(config);
     if (privacy.differentiallyPrivate() || (privacy.masked() && config.withoutServer())) {
       throw refusal(
           "the run in "
@@ -87,7 +85,7 @@ public final class PrivateResume {
 
   private static boolean wasPrivate(RunFolder folder) throws IOException {
     try {
-      return PrivacyHistory.recordedConfig(folder).features().privacy().differentiallyPrivate()
+      return PrivacySection.of(PrivacyHistory.recordedConfig(folder)).differentiallyPrivate()
           || !new PrivacyLedger(folder).read().isEmpty();
     } catch (ConfigException e) {
       // The new settings may be there to mend the recorded ones.
@@ -142,13 +140,13 @@ public final class PrivateResume {
       RunFolder folder, RunConfig config, PrivacyHistory history, PrivacyAccount account) {
     PrivacyBudget budget = new PrivacyBudget(config, () -> history.stepsOf(config));
     budget.resume(account, history.version(), history.stepsDone());
-    double delta = config.features().privacy().delta();
+    double delta = PrivacySection.of(config).delta();
     String spent =
         String.format(
             Locale.ROOT,
             "has spent epsilon %.2f of %.2f for delta %.1e in %d rounds",
             account.epsilon(delta),
-            config.features().privacy().epsilon(),
+            PrivacySection.of(config).epsilon(),
             delta,
             account.rounds());
     if (history.newest() == null) {

@@ -1,18 +1,19 @@
 package org.estafette.training.feature.privacy;
 
+import java.io.IOException;
+import java.util.Map;
+import org.estafette.training.exchange.Protection;
 import java.util.List;
-import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.record.summary.PrivacySpent;
 import org.jspecify.annotations.Nullable;
 
 /** A run's budget of differential privacy: what is spent, and the noise for what remains. */
-public final class PrivacyBudget {
+public final class PrivacyBudget implements Protection.Account {
   /** Rounds that spend this share of the budget use it up; calibration is closer than that. */
   private static final double USED_UP = 0.999;
 
@@ -35,7 +36,7 @@ public final class PrivacyBudget {
 
   /** Whether the run is differentially private. */
   public boolean limited() {
-    return config.features().privacy().differentiallyPrivate();
+    return PrivacySection.of(config).differentiallyPrivate();
   }
 
   /**
@@ -56,26 +57,26 @@ public final class PrivacyBudget {
     return account;
   }
 
-  /** The ε spent so far; null without differential privacy. */
-  public @Nullable DoubleSupplier epsilon() {
-    return limited() ? () -> account.epsilon(config.features().privacy().delta()) : null;
+  @Override
+  public double epsilon() {
+    return account.epsilon(PrivacySection.of(config).delta());
   }
 
-  /** What has been spent, for the summary, if that is this ε. */
+  @Override
   public PrivacySpent spent(double epsilon) {
     return new PrivacySpent(
         epsilon,
-        config.features().privacy().delta(),
-        config.features().privacy().epsilon(),
+        PrivacySection.of(config).delta(),
+        PrivacySection.of(config).epsilon(),
         account.rounds());
   }
 
-  /** The account as a checkpoint keeps it. */
-  public SavedPrivacy saved() {
+  @Override
+  public Map<String, byte[]> files() throws IOException {
     // A copy, because the server may charge the next round meanwhile.
     List<Rounds> spent = account.spent();
-    double delta = config.features().privacy().delta();
-    return new SavedPrivacy(new PrivacyAccount(spent).epsilon(delta), delta, spent);
+    double delta = PrivacySection.of(config).delta();
+    return Map.of(SavedPrivacy.FILE, new SavedPrivacy(new PrivacyAccount(spent).epsilon(delta), delta, spent).json());
   }
 
   /** The mechanism of the coming rounds. Unless set, its noise makes the budget last to the end. */
@@ -87,7 +88,7 @@ public final class PrivacyBudget {
   }
 
   private PrivateMean.Plan calibrate() {
-    PrivacySection privacy = config.features().privacy();
+    PrivacySection privacy = PrivacySection.of(config);
     PrivateMean.Plan set = privacy.plan(config.workers(), config.shards(), privacy.noise());
     if (set.noise() > 0) {
       return set;
@@ -113,7 +114,7 @@ public final class PrivacyBudget {
 
   private boolean affords(Rounds more) {
     return account.affords(
-        more, config.features().privacy().epsilon(), config.features().privacy().delta());
+        more, PrivacySection.of(config).epsilon(), PrivacySection.of(config).delta());
   }
 
   /** Whether the budget does not cover another round. */
@@ -128,7 +129,7 @@ public final class PrivacyBudget {
 
   private long rounds(long localSteps) {
     double perRound =
-        config.features().privacy().sampling()
+        PrivacySection.of(config).sampling()
             * config.workers().count()
             * config.localSteps().count();
     return Math.max(1, (long) Math.ceil(localSteps / perRound));

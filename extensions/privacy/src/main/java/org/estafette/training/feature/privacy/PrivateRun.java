@@ -1,5 +1,6 @@
 package org.estafette.training.feature.privacy;
 
+import org.estafette.training.run.StateCheckpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -7,17 +8,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.checkpoint.CheckpointStore;
-import org.estafette.training.checkpoint.PrivacyLedger;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.record.RunFolder;
@@ -40,7 +38,6 @@ public final class PrivateRun {
       PrivacyBudget budget,
       StepBudget steps,
       boolean simulated,
-      Predicate<StoredCheckpoint> ofSimulation,
       Consumer<Notice> notices)
       throws IOException {
     noteInitialModel(config, notices);
@@ -63,7 +60,7 @@ public final class PrivateRun {
     }
     budget.resume(account, history.version(), history.stepsDone());
     describe(budget, history.version(), notices);
-    if (!simulated && newest != null && ofSimulation.test(newest)) {
+    if (!simulated && newest != null && StateCheckpoints.simulated(newest)) {
       notices.accept(
           Notice.of(
               Label.WARNING,
@@ -124,7 +121,7 @@ public final class PrivateRun {
                     "the initial model has spent epsilon %.2f for delta %.1e; %s",
                     spent.epsilon(),
                     spent.delta(),
-                    config.features().privacy().differentiallyPrivate()
+                    PrivacySection.of(config).differentiallyPrivate()
                         ? "on the same data, add both to this run's, or resume its run instead"
                         : "this run adds no noise, so its model has no such guarantee for its"
                             + " data")));
@@ -146,7 +143,7 @@ public final class PrivateRun {
       return saved == null || saved.rounds().isEmpty() ? null : saved;
     }
     RunConfig recorded = PrivacyHistory.recordedConfig(run);
-    PrivacySection privacy = recorded.features().privacy();
+    PrivacySection privacy = PrivacySection.of(recorded);
     if (!privacy.differentiallyPrivate() || recorded.withoutServer()) {
       return null;
     }

@@ -1,4 +1,4 @@
-package org.estafette.training.migration.folder;
+package org.estafette.training.feature.privacy;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
@@ -11,11 +11,9 @@ import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.training.checkpoint.CheckpointStore;
-import org.estafette.training.checkpoint.PrivacyLedger;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.migration.FalsePrivacy;
 import org.estafette.training.migration.FolderFormat;
 import org.estafette.training.record.Metric;
@@ -46,7 +44,7 @@ public final class EarlierSpending {
   private boolean withoutNoise;
 
   private EarlierSpending(RunConfig config, long steps) {
-    PrivacySection p = config.features().privacy();
+    PrivacySection p = PrivacySection.of(config);
     double perRound = p.sampling() * config.workers().count() * config.localSteps().count();
     long rounds = Math.max(1, (long) Math.ceil(steps / perRound));
     this.config = config;
@@ -120,16 +118,14 @@ public final class EarlierSpending {
     long rounds = Math.max(reached, saved) - from;
     if (rounds > 0) {
       spent.add(
-          config
-              .features()
-              .privacy()
+          PrivacySection.of(config)
               .plan(config.workers(), config.shards(), noise())
               .cost(rounds));
     }
   }
 
   private double noise() {
-    PrivacySection p = config.features().privacy();
+    PrivacySection p = PrivacySection.of(config);
     if (reached == 0) {
       return configuredNoise;
     }

@@ -1,12 +1,19 @@
 package org.estafette.training.feature.privacy;
 
-import java.security.SecureRandom;
+import java.util.function.Consumer;
+import java.io.IOException;
+import org.estafette.notice.Notice;
+import org.estafette.training.feed.StepBudget;
+import org.estafette.training.record.RunFolder;
+import org.estafette.algorithm.server.partial.PersonalWorker;
+import org.estafette.algorithm.privacy.masks.MaskingWorker;
+import org.estafette.algorithm.privacy.masks.MaskingServer;
+import org.estafette.training.exchange.Protection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.estafette.algorithm.privacy.PrivateMean;
-import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerSchedule;
@@ -14,14 +21,11 @@ import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.key.Extensions;
-import org.estafette.training.config.section.PrivacySection;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.plan.Privacy;
 import org.estafette.training.plan.RunPlan;
 
 /** A run's privacy settings: differential privacy, secure aggregation and personal tensors. */
-public final class ConfiguredPrivacy {
+public final class ConfiguredPrivacy implements Protection {
   private final RunPlan plan;
   private final PrivacySection keys;
   private final Layout layout;
@@ -34,7 +38,7 @@ public final class ConfiguredPrivacy {
    */
   public ConfiguredPrivacy(RunPlan plan, Layout layout, LongSupplier steps) {
     this.plan = plan;
-    this.keys = plan.config().features().privacy();
+    this.keys = PrivacySection.of(plan.config());
     this.layout = layout;
     this.budget = new PrivacyBudget(plan.config(), steps);
     this.personal = personal(plan.config(), layout);
@@ -45,46 +49,41 @@ public final class ConfiguredPrivacy {
     return budget;
   }
 
-  /**
-   * How a round's pushes are combined with noise; empty without differential privacy.
-   *
-   * @param key from which the noise is derived
-   */
+  @Override
+  public Optional<Account> account() {
+    return budget.limited() ? Optional.of(budget) : Optional.empty();
+  }
+
+  @Override
+  public void start(RunFolder folder, StepBudget steps, boolean simulated, Consumer<Notice> notices) throws IOException {
+    PrivateRun.start(folder, plan.config(), budget, steps, simulated, notices);
+  }
+
+  @Override
   public Optional<Aggregation> noisyMean(byte[] key) {
-    return plan.has(Privacy.NOISE)
+    return plan.has(PrivacyChoice.NOISE)
         ? Optional.of(new PrivateMean(budget.plan(), budget.account(), layout, key))
         : Optional.empty();
   }
 
-  /** A server that sees only the sum of a round, if pushes are masked. */
+  @Override
   public Server unmasking(Server rounds) {
-    if (!plan.has(Privacy.MASKS)) {
+    if (!plan.has(PrivacyChoice.MASKS)) {
       return rounds;
     }
     ServerSchedule.requireSeveralWorkers(rounds);
-    return concealment().unmasking(rounds, keys.range());
+    return new MaskingServer(rounds, keys.range());
   }
 
-  /**
-   * A worker that masks its pushes and keeps its personal tensors, as far as the run asks for that.
-   *
-   * @param secret from which the masks are derived
-   */
+  @Override
   public ServerWorker protect(ServerWorker plain, byte[] secret) {
-    double clip = plan.has(Privacy.NOISE) ? keys.clip() : Double.POSITIVE_INFINITY;
+    double clip = plan.has(PrivacyChoice.NOISE) ? keys.clip() : Double.POSITIVE_INFINITY;
     ServerWorker worker =
-        plan.has(Privacy.MASKS) ? concealment().masking(plain, secret, keys.range(), clip) : plain;
-    return personal.isEmpty() ? worker : concealment().keeping(worker, personal);
+        plan.has(PrivacyChoice.MASKS) ? new MaskingWorker(plain, secret, keys.range(), clip) : plain;
+    return personal.isEmpty() ? worker : new PersonalWorker(worker, personal);
   }
 
-  private Concealment concealment() {
-    String setting = plan.has(Privacy.MASKS) ? "privacy.secure-aggregation" : "privacy.personal";
-    return Extensions.all(Concealment.class).stream()
-        .findFirst()
-        .orElseThrow(() -> Extensions.missing(setting));
-  }
-
-  /** The elements of the personal tensors. */
+  @Override
   public long personalElements() {
     return personal.stream().mapToLong(TensorSpec::size).sum();
   }
@@ -95,7 +94,7 @@ public final class ConfiguredPrivacy {
    * @throws ConfigException if a prefix matches no tensor, or no shared tensor would be left
    */
   private static List<TensorSpec> personal(RunConfig config, Layout layout) {
-    List<String> names = config.features().privacy().personal();
+    List<String> names = PrivacySection.of(config).personal();
     for (String name : names) {
       if (layout.tensors().stream().noneMatch(t -> t.name().startsWith(name))) {
         throw new ConfigException(
@@ -118,12 +117,5 @@ public final class ConfiguredPrivacy {
               + " leaves nothing to share (expected a subset of the tensors)");
     }
     return own;
-  }
-
-  /** A secret from which noise or masks are derived. */
-  public static byte[] randomKey() {
-    byte[] key = new byte[KeyedNoise.KEY_BYTES];
-    new SecureRandom().nextBytes(key);
-    return key;
   }
 }

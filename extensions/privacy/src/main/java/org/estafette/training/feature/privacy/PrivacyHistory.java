@@ -7,11 +7,9 @@ import java.util.List;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.training.checkpoint.CheckpointStore;
-import org.estafette.training.checkpoint.PrivacyLedger;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.migration.folder.EarlierSpending;
 import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
-package org.estafette.training.checkpoint;
+package org.estafette.training.feature.privacy;
 
+import org.estafette.training.checkpoint.CheckpointException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

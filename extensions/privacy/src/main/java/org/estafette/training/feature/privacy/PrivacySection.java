@@ -1,5 +1,8 @@
-package org.estafette.training.config.section;
+package org.estafette.training.feature.privacy;
 
+import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.WorkersSection;
+import org.estafette.training.config.section.ShardsSection;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
@@ -77,6 +80,10 @@ public record PrivacySection(
       new Keys()
           .section("privacy", "See docs/privacy.md.")
           .add(EPSILON, DELTA, CLIP, NOISE, SAMPLING, MASKED, RANGE, PERSONAL);
+
+  public static PrivacySection of(RunConfig config) {
+    return config.section(PrivacySection.class);
+  }
 
   public static PrivacySection read(SectionReader v) {
     return new PrivacySection(

@@ -1,0 +1,70 @@
+package org.estafette.training.exchange;
+
+import java.util.function.Consumer;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.security.SecureRandom;
+import org.estafette.training.record.summary.PrivacySpent;
+import org.estafette.notice.Notice;
+import org.estafette.training.feed.StepBudget;
+import org.estafette.training.record.RunFolder;
+import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.robust.Aggregation;
+import org.estafette.algorithm.random.KeyedNoise;
+
+/** What keeps a run's data, pushes or tensors from the server. By default nothing does. */
+public interface Protection {
+  Protection NONE = new Protection() {};
+
+  /** A secret from which noise or masks are derived. */
+  static byte[] randomKey() {
+    byte[] key = new byte[KeyedNoise.KEY_BYTES];
+    new SecureRandom().nextBytes(key);
+    return key;
+  }
+
+  /** How a round's pushes are combined with noise from that key; empty if they get none. */
+  default Optional<Aggregation> noisyMean(byte[] key) {
+    return Optional.empty();
+  }
+
+  /** A server that sees only the sum of a round, if pushes are masked. */
+  default Server unmasking(Server rounds) {
+    return rounds;
+  }
+
+  /** A worker that masks its pushes by that secret, and keeps its personal tensors. */
+  default ServerWorker protect(ServerWorker plain, byte[] secret) {
+    return plain;
+  }
+
+  /** The elements of the tensors that each worker keeps to itself. */
+  default long personalElements() {
+    return 0;
+  }
+
+  /**
+   * Continues the account of the run in a folder, new or not, before the server is made.
+   *
+   * @param simulated whether the run is a simulation
+   */
+  default void start(RunFolder folder, StepBudget steps, boolean simulated, Consumer<Notice> notices) throws IOException {}
+
+  /** What the run has spent so far; empty unless it has a budget. */
+  default Optional<Account> account() {
+    return Optional.empty();
+  }
+
+  /** The account of a run with a privacy budget. */
+  interface Account {
+    double epsilon();
+
+    /** What has been spent, for the summary, if that is this ε. */
+    PrivacySpent spent(double epsilon);
+
+    /** What a checkpoint keeps of it, by the name of the file. */
+    Map<String, byte[]> files() throws IOException;
+  }
+}
