@@ -1,6 +1,6 @@
 package org.estafette;
 
-import org.estafette.training.feature.privacy.PrivacySection;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +15,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.feature.privacy.PrivacySection;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
@@ -140,8 +141,9 @@ final class EstafetteTest {
     RunConfig config = ConfigReader.recorded(folder.resolve("config.conf"));
     try (RunParts parts = RunBuilder.open(config, ReadProgress.NONE, notice -> {})) {
       StateCheckpoints checkpoints = parts.checkpoints(folder.resolve("checkpoints"), 2, "tally");
-      ServerState last = checkpoints.read(checkpoints.latest().checkpoint());
-      assertThat(Tally.counts(last.vectors().get(ServerState.PARAMETERS), 1)).containsOnly(41);
+      ServerState last = checkpoints.read(requireNonNull(checkpoints.latest().checkpoint()));
+      assertThat(Tally.counts(requireNonNull(last.vectors().get(ServerState.PARAMETERS)), 1))
+          .containsOnly(41);
       assertThat(last.tokens()).isEqualTo(config.tokens()).isEqualTo(41 * config.data().size());
     }
   }

@@ -40,7 +40,11 @@ enum MavenModule {
           "extension.regions"),
       ACTORS),
   PRIVACY(
-      List.of("algorithm.privacy", "training.feature.privacy", "algorithm.server.partial", "extension.privacy"),
+      List.of(
+          "algorithm.privacy",
+          "training.feature.privacy",
+          "algorithm.server.partial",
+          "extension.privacy"),
       TRAINING),
   TABLES_IMAGES(
       List.of(

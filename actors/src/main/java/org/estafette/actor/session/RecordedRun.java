@@ -391,7 +391,9 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   private @Nullable PrivacySpent privacy(RunMonitor.Snapshot end) {
-    return end.epsilon() == null ? null : parts.privacy().account().orElseThrow().spent(end.epsilon());
+    return end.epsilon() == null
+        ? null
+        : parts.privacy().account().orElseThrow().spent(end.epsilon());
   }
 
   private static String relative(RunFolder folder, Path checkpoint) {

@@ -1,9 +1,9 @@
 package org.estafette.training.plan;
 
-import org.estafette.training.feature.privacy.PrivacyChoice;
 import java.util.List;
 import org.estafette.training.feature.core.CoreChoice;
 import org.estafette.training.feature.paths.PathChoice;
+import org.estafette.training.feature.privacy.PrivacyChoice;
 import org.estafette.training.feature.regions.RegionChoice;
 import org.estafette.training.feature.stages.parts.StageChoice;
 import org.estafette.training.simulation.FickleMailbox;
@@ -47,7 +47,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
               .on("epochs=auto"),
           of(Objective.OTHER, "appendix/methods#losses-for-classifiers", "loss.kind=noisy-softmax"),
           // No key asks for them: a worker's model and data show that it has some.
-          of(SharedModelKind.PARTIAL, "appendix/tables", ""),
+          of(SharedModelKind.PARTIAL, "../extensions/tables-images/README", ""),
           of(PathChoice.MODULES, "../extensions/paths/README", "paths.modules=2"),
           of(ExchangeKind.ASYNC, "concepts", "strategy=async"),
           of(ExchangeKind.SYNC, "concepts", SYNC),
@@ -59,9 +59,10 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           of(ExchangeKind.OWN, "bring-your-own", "strategy=com.example.MyStrategy"),
           of(Round.PHASES, "appendix/optimizers", "inner.optimizer=savic inner.global=true")
               .on(SYNC),
-          of(PrivacyChoice.NOISE, "privacy", "privacy.epsilon=8").on(SYNC),
-          of(PrivacyChoice.MASKS, "privacy", "privacy.secure-aggregation=true").on(SYNC),
-          of(PrivacyChoice.PERSONAL, "privacy", "privacy.personal=[head]"),
+          of(PrivacyChoice.NOISE, "../extensions/privacy/README", "privacy.epsilon=8").on(SYNC),
+          of(PrivacyChoice.MASKS, "../extensions/privacy/README", "privacy.secure-aggregation=true")
+              .on(SYNC),
+          of(PrivacyChoice.PERSONAL, "../extensions/privacy/README", "privacy.personal=[head]"),
           of(Refinement.CURRICULUM, "appendix/methods#curricula", "data.order=curriculum"),
           of(Refinement.TRANSFORM, "epochs", "data.transform=token-noise"),
           of(Refinement.PARTITION, "configuration", "data.partition=dirichlet"),

@@ -59,9 +59,7 @@ public interface Engine extends AutoCloseable {
      */
     public boolean allowsParts() {
       return feed.divisible()
-          && Stream.<Choice>of(
-                  Objective.OTHER, Refinement.GLOBAL_BATCH)
-              .noneMatch(plan::has)
+          && Stream.<Choice>of(Objective.OTHER, Refinement.GLOBAL_BATCH).noneMatch(plan::has)
           && plan.choices().stream().noneMatch(Choice::needsWholeBatches)
           && DeviceTrainer.allowsParts(
               ConfiguredMethods.trainer(plan.config(), 1, null).optimizer());

@@ -1,18 +1,18 @@
 package org.estafette.training.exchange;
 
-import java.util.function.Consumer;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Optional;
-import java.security.SecureRandom;
-import org.estafette.training.record.summary.PrivacySpent;
+import java.util.function.Consumer;
+import org.estafette.algorithm.random.KeyedNoise;
+import org.estafette.algorithm.robust.Aggregation;
+import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.notice.Notice;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.record.RunFolder;
-import org.estafette.algorithm.server.ServerWorker;
-import org.estafette.algorithm.server.Server;
-import org.estafette.algorithm.robust.Aggregation;
-import org.estafette.algorithm.random.KeyedNoise;
+import org.estafette.training.record.summary.PrivacySpent;
 
 /** What keeps a run's data, pushes or tensors from the server. By default nothing does. */
 public interface Protection {
@@ -50,7 +50,9 @@ public interface Protection {
    *
    * @param simulated whether the run is a simulation
    */
-  default void start(RunFolder folder, StepBudget steps, boolean simulated, Consumer<Notice> notices) throws IOException {}
+  default void start(
+      RunFolder folder, StepBudget steps, boolean simulated, Consumer<Notice> notices)
+      throws IOException {}
 
   /** What the run has spent so far; empty unless it has a budget. */
   default Optional<Account> account() {

@@ -1,6 +1,5 @@
 package org.estafette.training.feed;
 
-import org.estafette.training.plan.Privacy;
 import java.util.Locale;
 import java.util.Objects;
 import org.estafette.algorithm.data.Batch;
@@ -18,6 +17,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Epochs;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Source;
+import org.estafette.training.plan.Privacy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,9 +136,7 @@ public final class StepBudget {
 
   /** A privacy budget is spent by the planned steps, so a private run must keep them. */
   private static boolean areGiven(RunConfig config) {
-    return !config.hasDefault("tokens")
-        || config.isSet("tokens")
-        || Privacy.hasBudget(config);
+    return !config.hasDefault("tokens") || config.isSet("tokens") || Privacy.hasBudget(config);
   }
 
   /** Counting packs every epoch of examples, so an endless run gets an estimate. */

@@ -1,6 +1,5 @@
 package org.estafette.training.plan;
 
-import org.estafette.training.config.key.Extensions;
 import static org.estafette.training.plan.Capability.NOTHING_KEPT;
 import static org.estafette.training.plan.Capability.PLAIN_PUSHES;
 import static org.estafette.training.plan.Capability.SHARED_SAMPLES;
@@ -8,6 +7,7 @@ import static org.estafette.training.plan.Capability.VISIBLE_PUSHES;
 import static org.estafette.training.plan.Question.PRIVACY;
 
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 
 /** What workers keep to themselves. An extension has the other answers. */
 @SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.
@@ -30,6 +30,7 @@ public enum Privacy implements Choice {
 
   /** Whether a run spends a privacy budget, and so may end before its tokens. */
   public static boolean hasBudget(RunConfig config) {
-    return Extensions.all(PlanExtension.class).stream().anyMatch(other -> other.spendsBudget(config));
+    return Extensions.all(PlanExtension.class).stream()
+        .anyMatch(other -> other.spendsBudget(config));
   }
 }

@@ -79,7 +79,8 @@ public final class RunPlan {
   }
 
   private boolean privacyLacks(Capability capability) {
-    return choices.stream().anyMatch(c -> c.terms().question() == Question.PRIVACY && !c.offers(capability));
+    return choices.stream()
+        .anyMatch(c -> c.terms().question() == Question.PRIVACY && !c.offers(capability));
   }
 
   /** Whether workers may be chains of stages: all of them, or those that are short of memory. */

@@ -1,6 +1,5 @@
 package org.estafette.training.run;
 
-import org.estafette.training.exchange.Protection;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,6 +28,7 @@ import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.exchange.OptimizerSnapshot;
+import org.estafette.training.exchange.Protection;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.machine.ConfiguredThreads;
@@ -142,7 +142,10 @@ public final class RunBuilder {
       if (machine != null) {
         engine.keepToPlan(machine.memory().spareBytes(), machine.memory().need().gpu());
       }
-      Protection privacy = Extensions.first(RunExtension.class, e -> e.protection(plan, model.layout(), feed.budget()::steps)).orElse(Protection.NONE);
+      Protection privacy =
+          Extensions.first(
+                  RunExtension.class, e -> e.protection(plan, model.layout(), feed.budget()::steps))
+              .orElse(Protection.NONE);
       ConfiguredCodecs codecs =
           new ConfiguredCodecs(config, model.layout(), devices.of(0), initial(config, model, size));
       Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));

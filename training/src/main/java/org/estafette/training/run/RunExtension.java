@@ -1,19 +1,18 @@
 package org.estafette.training.run;
 
 import java.io.IOException;
-import java.util.function.LongSupplier;
-import org.estafette.training.record.RunFolder;
-import org.estafette.memory.Layout;
-import org.estafette.training.exchange.Protection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.estafette.memory.Layout;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.exchange.Exchange;
+import org.estafette.training.exchange.Protection;
 import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.SettledData;
@@ -21,6 +20,7 @@ import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.memory.WorkerNeed;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.plan.RunPlan;
+import org.estafette.training.record.RunFolder;
 
 /**
  * Builds the parts of a run that the core has planned, but does not have. An extension offers it as

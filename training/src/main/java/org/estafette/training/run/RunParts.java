@@ -1,6 +1,5 @@
 package org.estafette.training.run;
 
-import org.estafette.training.exchange.Protection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.exchange.ModuleExchange;
+import org.estafette.training.exchange.Protection;
 import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.StepBudget;

@@ -1,6 +1,5 @@
 package org.estafette.training.run;
 
-import org.estafette.training.exchange.Protection;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -40,6 +39,7 @@ import org.estafette.training.checkpoint.Verification;
 import org.estafette.training.checkpoint.WriteGuard;
 import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.OptimizerSnapshot;
+import org.estafette.training.exchange.Protection;
 import org.estafette.training.fault.CrashInjection;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.migration.EarlierFields;

@@ -1,6 +1,5 @@
 package org.estafette.training.simulation;
 
-import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
@@ -20,6 +19,7 @@ import org.estafette.notice.Notices;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.feature.privacy.PrivacyBudget;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunBuilder;

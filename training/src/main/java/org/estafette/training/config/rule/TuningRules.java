@@ -207,10 +207,7 @@ public final class TuningRules {
           choose(
                   "local-steps.use-all",
                   false,
-                  run ->
-                      isFineTuning(run)
-                          && isAsync(run)
-                          && run.is(SCHEDULE, "by-cost"),
+                  run -> isFineTuning(run) && isAsync(run) && run.is(SCHEDULE, "by-cost"),
                   "a worker that would delay the end of a fine-tune may be left out")
               .detail(),
           compute(

@@ -1,13 +1,11 @@
 package org.estafette.training.migration.folder;
 
-import com.typesafe.config.ConfigFactory;
-import org.estafette.training.migration.FalsePrivacy;
-import org.estafette.training.config.key.Extensions;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +16,8 @@ import java.util.SequencedMap;
 import org.estafette.cache.CacheLock;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Platform;
+import org.estafette.training.config.key.Extensions;
+import org.estafette.training.migration.FalsePrivacy;
 import org.estafette.training.migration.FolderFormat;
 import org.estafette.training.record.RunFolder;
 
@@ -63,7 +63,8 @@ public final class FolderUpgrade {
       return files;
     }
     List<Part> parts = Extensions.all(Part.class);
-    if (parts.isEmpty() && FalsePrivacy.isOn(ConfigFactory.parseString(folder.readConfig()), "privacy.epsilon")) {
+    if (parts.isEmpty()
+        && FalsePrivacy.isOn(ConfigFactory.parseString(folder.readConfig()), "privacy.epsilon")) {
       throw Extensions.missing("privacy.epsilon"); // The upgrade would lose what the run has spent.
     }
     for (Part part : parts) {

@@ -1,28 +1,28 @@
 package org.estafette.training.feature.privacy;
 
-import java.util.function.Consumer;
 import java.io.IOException;
-import org.estafette.notice.Notice;
-import org.estafette.training.feed.StepBudget;
-import org.estafette.training.record.RunFolder;
-import org.estafette.algorithm.server.partial.PersonalWorker;
-import org.estafette.algorithm.privacy.masks.MaskingWorker;
-import org.estafette.algorithm.privacy.masks.MaskingServer;
-import org.estafette.training.exchange.Protection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.estafette.algorithm.privacy.PrivateMean;
+import org.estafette.algorithm.privacy.masks.MaskingServer;
+import org.estafette.algorithm.privacy.masks.MaskingWorker;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.partial.PersonalWorker;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.exchange.Protection;
+import org.estafette.training.feed.StepBudget;
 import org.estafette.training.plan.RunPlan;
+import org.estafette.training.record.RunFolder;
 
 /** A run's privacy settings: differential privacy, secure aggregation and personal tensors. */
 public final class ConfiguredPrivacy implements Protection {
@@ -55,7 +55,8 @@ public final class ConfiguredPrivacy implements Protection {
   }
 
   @Override
-  public void start(RunFolder folder, StepBudget steps, boolean simulated, Consumer<Notice> notices) throws IOException {
+  public void start(RunFolder folder, StepBudget steps, boolean simulated, Consumer<Notice> notices)
+      throws IOException {
     PrivateRun.start(folder, plan.config(), budget, steps, simulated, notices);
   }
 
@@ -79,7 +80,9 @@ public final class ConfiguredPrivacy implements Protection {
   public ServerWorker protect(ServerWorker plain, byte[] secret) {
     double clip = plan.has(PrivacyChoice.NOISE) ? keys.clip() : Double.POSITIVE_INFINITY;
     ServerWorker worker =
-        plan.has(PrivacyChoice.MASKS) ? new MaskingWorker(plain, secret, keys.range(), clip) : plain;
+        plan.has(PrivacyChoice.MASKS)
+            ? new MaskingWorker(plain, secret, keys.range(), clip)
+            : plain;
     return personal.isEmpty() ? worker : new PersonalWorker(worker, personal);
   }
 

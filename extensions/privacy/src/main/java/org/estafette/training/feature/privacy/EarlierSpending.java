@@ -118,9 +118,7 @@ public final class EarlierSpending {
     long rounds = Math.max(reached, saved) - from;
     if (rounds > 0) {
       spent.add(
-          PrivacySection.of(config)
-              .plan(config.workers(), config.shards(), noise())
-              .cost(rounds));
+          PrivacySection.of(config).plan(config.workers(), config.shards(), noise()).cost(rounds));
     }
   }
 

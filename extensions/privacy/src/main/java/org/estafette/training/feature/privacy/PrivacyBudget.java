@@ -1,14 +1,14 @@
 package org.estafette.training.feature.privacy;
 
 import java.io.IOException;
-import java.util.Map;
-import org.estafette.training.exchange.Protection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.exchange.Protection;
 import org.estafette.training.record.summary.PrivacySpent;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,9 @@ public final class PrivacyBudget implements Protection.Account {
     // A copy, because the server may charge the next round meanwhile.
     List<Rounds> spent = account.spent();
     double delta = PrivacySection.of(config).delta();
-    return Map.of(SavedPrivacy.FILE, new SavedPrivacy(new PrivacyAccount(spent).epsilon(delta), delta, spent).json());
+    return Map.of(
+        SavedPrivacy.FILE,
+        new SavedPrivacy(new PrivacyAccount(spent).epsilon(delta), delta, spent).json());
   }
 
   /** The mechanism of the coming rounds. Unless set, its noise makes the budget last to the end. */

@@ -1,11 +1,5 @@
 package org.estafette.training.feature.privacy;
 
-import static org.estafette.training.plan.Terms.Limit.when;
-import java.util.Optional;
-import org.estafette.algorithm.privacy.PrivacyAccountant;
-import org.estafette.training.plan.RunPlan;
-import org.estafette.training.plan.Terms;
-import org.estafette.training.plan.Choice;
 import static org.estafette.training.plan.Capability.NOTHING_KEPT;
 import static org.estafette.training.plan.Capability.PLAIN_PUSHES;
 import static org.estafette.training.plan.Capability.SHARED_SAMPLES;
@@ -13,6 +7,13 @@ import static org.estafette.training.plan.Capability.SINGLE_SERVER;
 import static org.estafette.training.plan.Capability.SYNCHRONOUS_ROUNDS;
 import static org.estafette.training.plan.Capability.VISIBLE_PUSHES;
 import static org.estafette.training.plan.Question.PRIVACY;
+import static org.estafette.training.plan.Terms.Limit.when;
+
+import java.util.Optional;
+import org.estafette.algorithm.privacy.PrivacyAccountant;
+import org.estafette.training.plan.Choice;
+import org.estafette.training.plan.RunPlan;
+import org.estafette.training.plan.Terms;
 
 /** What workers keep to themselves. A run may take several of these measures. */
 @SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.

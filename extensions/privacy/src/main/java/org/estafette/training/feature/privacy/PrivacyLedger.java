@@ -1,6 +1,5 @@
 package org.estafette.training.feature.privacy;
 
-import org.estafette.training.checkpoint.CheckpointException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 

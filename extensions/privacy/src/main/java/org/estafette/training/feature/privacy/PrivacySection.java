@@ -1,16 +1,16 @@
 package org.estafette.training.feature.privacy;
 
-import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.WorkersSection;
-import org.estafette.training.config.section.ShardsSection;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.privacy.PrivateMean;
+import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.config.section.ShardsSection;
+import org.estafette.training.config.section.WorkersSection;
 
 /**
  * {@code estafette.privacy}.
@@ -78,7 +78,7 @@ public record PrivacySection(
 
   public static final Keys KEYS =
       new Keys()
-          .section("privacy", "See docs/privacy.md.")
+          .section("privacy", "See extensions/privacy/README.md.")
           .add(EPSILON, DELTA, CLIP, NOISE, SAMPLING, MASKED, RANGE, PERSONAL);
 
   public static PrivacySection of(RunConfig config) {

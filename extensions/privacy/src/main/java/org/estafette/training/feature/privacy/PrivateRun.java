@@ -1,6 +1,5 @@
 package org.estafette.training.feature.privacy;
 
-import org.estafette.training.run.StateCheckpoints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.record.RunFolder;
+import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a differentially private run with its account, across resumes and failovers. */

@@ -1,6 +1,5 @@
 package org.estafette.training.migration.folder;
 
-import org.estafette.training.feature.privacy.EarlierSpending;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -20,9 +19,10 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
-import org.estafette.training.feature.privacy.PrivacyLedger;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Releases;
+import org.estafette.training.feature.privacy.EarlierSpending;
+import org.estafette.training.feature.privacy.PrivacyLedger;
 import org.estafette.training.migration.FolderFormat;
 import org.estafette.training.record.FolderContents;
 import org.estafette.training.record.RunFolder;

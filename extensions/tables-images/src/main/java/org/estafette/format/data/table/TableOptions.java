@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** The keys of {@code data.kind = "table"}. */
 public record TableOptions(OptionValues values) {
   public static final Option<String> LABEL =
-      Option.text("table.label", "", "The column that is predicted (docs/appendix/tables.md).");
+      Option.text(
+          "table.label", "", "The column that is predicted (extensions/tables-images/README.md).");
   public static final Option<List<String>> IGNORE = texts("ignore", "Columns to leave out.");
   public static final Option<List<String>> CATEGORICAL =
       texts("categorical", "Columns of categories that look like numbers or identifiers.");

@@ -48,7 +48,7 @@ public final class TableProvider implements RowProvider, FileProvider {
   public MethodInfo methodInfo() {
     return MethodInfo.of(
         KIND,
-        "Rows with a label column, in CSV, TSV or Parquet (docs/appendix/tables.md).",
+        "Rows with a label column, in CSV, TSV or Parquet (extensions/tables-images/README.md).",
         TextRequest.VALIDATION,
         TextRequest.ENCODING,
         TableOptions.LABEL,
