@@ -39,7 +39,7 @@ final class MemberLimit {
             && config.network().gateway().direct() != GatewaySection.Direct.ALWAYS
             && !EngineKind.of(config).dividesModel()
             && Extensions.all(SectionProvider.class).stream()
-                .flatMap(extension -> extension.aboutMachines().stream())
+                .flatMap(extension -> extension.withoutGuests().stream())
                 .allMatch(config::hasDefault);
     this.most = Math.clamp(2L * cores, 4, MOST);
     this.members = members;

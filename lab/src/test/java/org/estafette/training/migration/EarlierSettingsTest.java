@@ -126,13 +126,17 @@ final class EarlierSettingsTest {
     assertThat(upgraded(fifo + "1024 }, mailbox = fifo").hasPath("mailboxes.fifo.policy")).isTrue();
   }
 
-  @Test
-  void theQueueForDelayedNesterovShouldBecomeTheMergingOne() {
-    Config run =
-        upgraded("mailboxes.own.policy = org.estafette.algorithm.mailbox.DelayedNesterovQueue");
+  @ParameterizedTest
+  @CsvSource({
+    "DelayedNesterovQueue, MergingQueue",
+    "GossipQueue, FifoQueue",
+    "RelayQueue, FifoQueue"
+  })
+  void aQueueThatIsGoneShouldBecomeItsSuccessor(String former, String now) {
+    Config run = upgraded("mailboxes.own.policy = org.estafette.algorithm.mailbox." + former);
 
     assertThat(run.getString("mailboxes.own.policy"))
-        .isEqualTo("org.estafette.algorithm.mailbox.MergingQueue");
+        .isEqualTo("org.estafette.algorithm.mailbox." + now);
   }
 
   @Test

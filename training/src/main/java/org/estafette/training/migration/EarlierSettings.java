@@ -9,12 +9,22 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.List;
 import java.util.Map;
+import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.MergingQueue;
 import org.estafette.training.config.reference.ShortForms;
 import org.estafette.training.config.setting.Settings;
 
 /** Turns the settings of a folder of format 1 into today's settings for the same run. */
 final class EarlierSettings {
+  private static final Map<String, String> FORMER_QUEUES =
+      Map.of(
+          "org.estafette.algorithm.mailbox.DelayedNesterovQueue",
+          MergingQueue.class.getName(),
+          "org.estafette.algorithm.mailbox.GossipQueue",
+          FifoQueue.class.getName(),
+          "org.estafette.algorithm.mailbox.RelayQueue",
+          FifoQueue.class.getName());
+
   private static final Config MISSING =
       ConfigFactory.parseResources(
           EarlierSettings.class,
@@ -145,9 +155,7 @@ final class EarlierSettings {
         String moved =
             name.replaceFirst(
                 "^org\\.estafette\\.(algorithm\\.|(?=format\\.))", "org.estafette.methods.");
-        if (name.equals("org.estafette.algorithm.mailbox.DelayedNesterovQueue")) {
-          moved = MergingQueue.class.getName();
-        }
+        moved = FORMER_QUEUES.getOrDefault(name, moved);
         if (!moved.equals(name) && exists(moved)) {
           all = withText(all, e.getKey(), moved, e.getValue());
         }

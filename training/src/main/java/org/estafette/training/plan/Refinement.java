@@ -208,7 +208,7 @@ public enum Refinement implements Choice {
   GUEST(
       (_, facts) -> facts.has(Circumstance.GUEST),
       Terms.of(null, "guests")
-          .asked(_ -> "a node that would be a guest", "the direct route, for example in a VPN ")
+          .asked(_ -> "a node that would be a guest", "the direct route, for example in a VPN")
           .needs(NO_REGIONS, "all tensors of a guest pass through the coordinator")),
 
   STANDBY(

@@ -71,6 +71,11 @@ public final class PrivateRuns
   }
 
   @Override
+  public List<String> withoutGuests() {
+    return List.of();
+  }
+
+  @Override
   public boolean withholdsData(SectionReader values) {
     PrivacySection keys = read(values);
     return keys.differentiallyPrivate() || keys.masked();

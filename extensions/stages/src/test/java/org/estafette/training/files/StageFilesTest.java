@@ -279,8 +279,7 @@ class StageFilesTest {
   @Test
   void aNodeThatIsTooSmallForAWorkerShouldFetchNothing() throws IOException {
     begin("stages.count", "1");
-    assertThatThrownBy(
-            () -> run.join("compute.memory", "1MB", "core.training", "full").release().run())
+    assertThatThrownBy(() -> run.join("compute.memory", "1MB").release().run())
         .hasMessageMatching("1 worker needs at least .* of compute.memory\\), so nothing was .*");
     assertThat(disks.sent.get()).isLessThan(1000);
     run.join().release().run();

@@ -34,6 +34,11 @@ public interface SectionProvider {
     return List.of();
   }
 
+  /** Those of these keys with which no node can be a guest, so that any number are members. */
+  default List<String> withoutGuests() {
+    return aboutMachines();
+  }
+
   /** The kinds of methods that its keys choose. */
   default List<MethodKind<?>> kinds() {
     return List.of();
