@@ -301,7 +301,11 @@ final class MeanModel implements ModelSource {
     if (outdated && !gatherer.isPending()) {
       gather(When.AT_ONCE);
     }
-    return !gatherer.isPending();
+    if (gatherer.isPending()) {
+      return false;
+    }
+    driver.allGo();
+    return true;
   }
 
   /**

@@ -283,6 +283,11 @@ final class PeerDriver {
     return ledger.hasHolderBesides(going);
   }
 
+  /** See {@link PeerLedger#allGo}. */
+  void allGo() {
+    ledger.allGo();
+  }
+
   // Assignments.
 
   RunCoordinator coordinator() {

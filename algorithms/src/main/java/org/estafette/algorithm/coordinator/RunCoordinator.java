@@ -1,7 +1,12 @@
 package org.estafette.algorithm.coordinator;
 
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.ledger.Choice;
 import org.estafette.algorithm.ledger.Loop;
@@ -26,6 +31,11 @@ public final class RunCoordinator {
   private final int batch;
   private final @Nullable SampleLedger ledger;
   private final ExtraSteps extra;
+
+  /**
+   * By shard, where the batches begin whose counted parts {@link #completeBatch} has taken back.
+   */
+  private final Map<Integer, SortedSet<Long>> completedBatches = new HashMap<>();
 
   /** The length of the run. */
   private long runSamples;
@@ -161,13 +171,33 @@ public final class RunCoordinator {
   /** Takes samples out of the count, to be assigned again, because the model lacks them. */
   public void withdraw(int shard, Samples counted) {
     doneSteps -= counted.steps();
-    doneSamples -= counted.count();
-    hold(counted);
-    takeBack(shard, counted, false);
+    long from = counted.first();
+    long to = from + counted.count();
+    if (!counted.areWholeBatches(batch)) {
+      for (long completed : completedBatches.getOrDefault(shard, Collections.emptySortedSet())) {
+        if (completed < to && completed + batch > from) {
+          uncount(shard, from, completed);
+          from = completed + batch;
+        }
+      }
+    }
+    uncount(shard, from, to);
+  }
+
+  private void uncount(int shard, long from, long to) {
+    if (from < to) {
+      doneSamples -= to - from;
+      if (ledger != null) {
+        ledger.giveBack(shard, new Samples(from, 1, Math.toIntExact(to - from)), false);
+      }
+    }
   }
 
   /** See {@link SampleLedger#completeBatch}. The samples that are repeated no longer count. */
   public void completeBatch(int shard) {
+    completedBatches
+        .computeIfAbsent(shard, _ -> new TreeSet<>())
+        .add(ledger().next(shard) / batch * batch);
     doneSamples -= ledger().completeBatch(shard);
   }
 
@@ -289,6 +319,7 @@ public final class RunCoordinator {
   public void restore(long steps, long samples, List<Range> missing, long held) {
     doneSteps = steps;
     doneSamples = samples;
+    completedBatches.clear();
     releaseAll();
     if (ledger != null) {
       ledger.restore(samples + held, missing);

@@ -121,8 +121,11 @@ final class ModelHolders {
     int places = holders.values().stream().mapToInt(h -> h.index + 1).max().orElseThrow();
     long[] heard = merged(new long[places], reporter.heard());
     for (Holder sender : holders.values()) {
-      Long sequence = receipt.averaged().get(sender.id.slot());
-      if (sequence != null) {
+      Long claimed = receipt.averaged().get(sender.id.slot());
+      if (claimed != null) {
+        // A guest may claim any number, which must not vouch for the sender's future rounds.
+        long sequence =
+            Math.min(claimed, sender.clocks.isEmpty() ? 1 : sender.clocks.getLast().sent + 1);
         heard = merged(heard, sender.heardWhen(clock -> clock.sent < sequence));
         heard[sender.index] = Math.max(heard[sender.index], sender.stamp(sequence));
       }
@@ -182,11 +185,12 @@ final class ModelHolders {
             .noneMatch(round -> round.by == holder || round.isIn(holder.heard()));
   }
 
-  /** The worker is gone; returns the counted rounds that are gone with it. */
-  List<Counted> remove(PeerId worker) {
-    if (holders.remove(worker) == null) {
-      return List.of();
-    }
+  void remove(PeerId worker) {
+    holders.remove(worker);
+  }
+
+  /** Forgets and returns the counted rounds that no holder has. */
+  List<Counted> takeLost() {
     List<Counted> lost = lackedBy(holders.values());
     spreading.removeAll(Set.copyOf(lost));
     return lost;

@@ -81,6 +81,9 @@ public final class PeerLedger {
   /** Whether a mean was taken since the last worker said that it is leaving. */
   private boolean secured;
 
+  /** See {@link #allGo()}. */
+  private boolean allGo;
+
   /** The rounds since a mean was begun; null if none is being taken. */
   private @Nullable List<Decision.Mixed> meanwhile;
 
@@ -113,6 +116,7 @@ public final class PeerLedger {
     rounds = inMean.rounds();
     tokens = inMean.tokens();
     meanwhile = null;
+    allGo = false;
     members.clear();
     holders.clear();
     lost.clear();
@@ -183,6 +187,7 @@ public final class PeerLedger {
       Samples done = coordinator.count(worker, assigned.shard(), samples, report.steps());
       long counted = done.steps() == 0 ? 0 : report.tokens();
       rounds++;
+      allGo = false;
       tokens += counted;
       holders.counted(
           new Counted(
@@ -296,6 +301,14 @@ public final class PeerLedger {
     workers.goBack(inMean, others);
   }
 
+  /**
+   * Says that all holders are about to go, one after another. The run then goes on from its last
+   * mean, so their rounds need not be withdrawn if that mean has them.
+   */
+  public void allGo() {
+    allGo = true;
+  }
+
   /** The workers who wait to be released. */
   public List<PeerId> leaving() {
     return holders.leaving();
@@ -309,11 +322,12 @@ public final class PeerLedger {
     if (!orderly && handOver == HandOver.THROUGH_MEAN && !isNewcomer(worker)) {
       lost.add(worker);
     }
-    List<Counted> gone = holders.remove(worker);
+    holders.remove(worker);
     if (!hasHolder()) {
       goBack();
       return;
     }
+    List<Counted> gone = allGo && inMean.rounds() == rounds ? List.of() : holders.takeLost();
     gone.stream()
         .filter(round -> round.samples().steps() > 0)
         .collect(Collectors.groupingBy(round -> round.by().id, TreeMap::new, Collectors.toList()))

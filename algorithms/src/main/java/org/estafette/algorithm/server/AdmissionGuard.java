@@ -189,8 +189,13 @@ final class AdmissionGuard {
           Refusal.UNKNOWN_VERSION,
           "base version=" + h.version() + " (expected 0 … " + version + ")");
     }
+    boolean outlined = push.outline() != null;
+    if (outlined && model.outlined() == null) {
+      return new Outcome.Refused(
+          Refusal.WRONG_SHAPE,
+          "an outline (expected values, since the run has no direct exchange)");
+    }
     ReadableVector delta = push.delta().values();
-    boolean outlined = push.outline() != null && model.outlined() != null;
     if (!outlined
         && (delta.length() != model.shape().length()
             || delta.precision() != model.shape().precision())) {

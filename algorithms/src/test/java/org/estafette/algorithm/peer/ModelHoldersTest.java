@@ -39,7 +39,8 @@ final class ModelHoldersTest {
   }
 
   private List<String> lostWith(int slot) {
-    return names(holders.remove(PeerId.worker(slot)));
+    holders.remove(PeerId.worker(slot));
+    return names(holders.takeLost());
   }
 
   @Test
@@ -60,6 +61,16 @@ final class ModelHoldersTest {
     }
 
     assertThat(lostWith(0)).hasSize(36).startsWith("0:4");
+  }
+
+  @Test
+  void aFalseClaimShouldVouchForOneRoundAtMost() {
+    train(3);
+    report(1, 4, Map.of(0, Long.MAX_VALUE));
+    report(0, 4, Map.of());
+    report(0, 5, Map.of());
+
+    assertThat(lostWith(0)).containsExactly("0:5");
   }
 
   @Test

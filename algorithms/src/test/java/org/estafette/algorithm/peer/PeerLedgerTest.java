@@ -49,7 +49,11 @@ final class PeerLedgerTest implements PeerLedger.Workers {
   }
 
   @Override
-  public void decided(Decision decision) {}
+  public void decided(Decision decision) {
+    if (decision instanceof Decision.Withdrawn lost) {
+      told.add("withdraw " + lost.steps());
+    }
+  }
 
   @Override
   public void goBack(PeerProgress to, List<PeerId> joining) {
@@ -92,6 +96,20 @@ final class PeerLedgerTest implements PeerLedger.Workers {
 
     assertThat(report(A, 1, first)).isFalse();
     assertThat(mean(1, 0).steps()).isEqualTo(2);
+  }
+
+  @Test
+  void workersThatAllGoAfterAMeanShouldKeepTheirRounds() {
+    start(true);
+    train(A, 1);
+    train(B, 1);
+    mean(1, 1);
+
+    ledger.allGo();
+    ledger.left(A, true, 2);
+    ledger.left(B, true, 2);
+
+    assertThat(told).containsExactly("back to 4 []");
   }
 
   @Test

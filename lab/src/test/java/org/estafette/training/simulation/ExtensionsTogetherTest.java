@@ -12,6 +12,7 @@ import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunParts;
+import org.estafette.training.run.Tally;
 import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -156,15 +157,24 @@ final class PeerClusterTest {
         parts(
             "strategy", "gossip",
             "mailbox", WitnessMailbox.class.getName(),
+            "tokens", "100000000",
             "local-steps.count", "3")) {
       Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
       try (coordinator) {
-        assertThat(end(coordinator).finished()).isTrue();
+        // Workers send their figures only now and then, so the run must last until they have.
+        await()
+            .atMost(Duration.ofSeconds(45))
+            .untilAsserted(() ->
+                assertThat(
+                        Optional.ofNullable(coordinator.now().telemetry())
+                            .map(t -> t.figures())
+                            .orElse(Map.of()))
+                    .containsEntry("steps_heard", 3.0)
+                    .containsEntry("stale", 0.0));
+        coordinator.stop(new RunEnd.Other("enough"));
+        end(coordinator);
       }
       assertThat(exchanges(coordinator).fresh()).isPositive();
-      assertThat(requireNonNull(coordinator.now().telemetry()).figures())
-          .containsEntry("steps_heard", 3.0)
-          .containsEntry("stale", 0.0);
       assertThat(coordinator.port().leased()).as("leased vectors").isZero();
     }
   }

@@ -150,10 +150,12 @@ public final class MaskingServer extends ForwardingServer {
         && h.version() == round.version()
         && participants.contains(slot)
         && !gone.contains(slot)
-        && !pushes.containsKey(slot)) {
+        && !pushes.containsKey(slot)
+        && push.outline() == null) {
       pushes.put(slot, push);
     } else {
-      // Late or repeated. The inner server must never see a masked push.
+      // The push is late, repeated or without values. The inner server must never see a masked
+      // push.
       push.discard();
       super.on(new Event.Rejected(h, Refusal.ROUND_OVER, at), tracker);
     }
