@@ -16,6 +16,8 @@ import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ForwardingEffects;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
+import org.estafette.algorithm.NeighbourModel;
+import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
@@ -102,6 +104,10 @@ public final class CoordinatedPeer implements Peer {
   private Trainer trainer = Trainer.FREE;
   private long reportedRound;
   private long sequence;
+
+  /** The newest message that it has sent for an average, and not in answer to a request. */
+  private long exchanged;
+
   private double seconds = 1;
   private double rate;
 
@@ -190,7 +196,8 @@ public final class CoordinatedPeer implements Peer {
       }
       case Event.PeersChanged e -> {
         // An overlapped worker greets new neighbours with its model from before the round.
-        trained.replaceAll(receipt -> receipt.map(RoundReceipt::sentLater));
+        trained.replaceAll(
+            receipt -> receipt.map(r -> exchanged > r.sequence() ? r : r.sentLater()));
         // A method may drop what it has received in the former graph.
         averaged.replaceAll((_, _) -> 0L);
         peer.on(e, new Observed(effects));
@@ -463,6 +470,10 @@ public final class CoordinatedPeer implements Peer {
     @Override
     public void send(PeerId to, Message message) {
       sequence = Math.max(sequence, message.header().sequence());
+      if (message instanceof NeighbourShare
+          || (message instanceof NeighbourModel m && !m.tag().isAnswer())) {
+        exchanged = sequence;
+      }
       super.send(to, message);
     }
 
