@@ -13,6 +13,7 @@ import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.Outcome;
+import org.estafette.algorithm.Outline;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
@@ -87,6 +88,21 @@ class ParameterServerTest {
       }
       default -> throw new IllegalArgumentException(reason.toString());
     };
+  }
+
+  @Test
+  void shouldRefuseAnOutlineWithoutADirectExchange() {
+    try (ServerRig rig = rig(ServerRig.plan(1000), 2)) {
+      PseudoGradient good = rig.push(0, 2, 1);
+      good.discard();
+      Outline outline = new Outline(1, 1, 1, new byte[0], Outline.Sample.of(new double[] {1}));
+
+      rig.give(new PseudoGradient(good.header(), good.delta(), good.report(), outline).forQueue());
+
+      assertThat(rig.effects.decisions(Decision.Refused.class))
+          .extracting(Decision.Refused::reason)
+          .containsExactly(Refusal.WRONG_SHAPE);
+    }
   }
 
   @Test
