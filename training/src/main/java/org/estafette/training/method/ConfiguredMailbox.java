@@ -63,6 +63,17 @@ public final class ConfiguredMailbox {
               + "; expected "
               + MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
     }
+    // The other method's name is also that of a queue, which suits only one pace of the workers.
+    if (config.withoutServer()
+        && !name.equals(config.strategyKind().toString())
+        && name.equals(ConfiguredPeers.asynchronous(config) ? "relay" : "gossip")) {
+      throw new ConfigException(
+          "estafette.mailbox = "
+              + name
+              + ", with strategy = "
+              + config.strategy()
+              + " (expected only one of them, as each is a method)");
+    }
     return UserClasses.call("mailbox", name, () -> provider.create(options));
   }
 

@@ -87,6 +87,8 @@ final class NeighbourPlansTest {
         "4 | gossip | gossip.asynchronous=true gossip.overlap=true | gossip.overlap | unless",
         "4 | gossip | mailbox=delayed-nesterov | mailbox = delayed-nesterov | gossip",
         "4 | relay | mailbox=delayed-nesterov | mailbox = delayed-nesterov | relay",
+        "4 | relay | mailbox=gossip | mailbox = gossip | only one of them",
+        "4 | gossip | gossip.asynchronous=true mailbox=relay | mailbox = relay | only one of them",
         "4 | async | mailbox=relay | mailbox = relay | delayed-nesterov",
         "4 | sync | mailbox=gossip | mailbox = gossip | delayed-nesterov",
       })
