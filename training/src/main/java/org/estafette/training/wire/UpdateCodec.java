@@ -195,7 +195,13 @@ public final class UpdateCodec {
 
   /** A buffer cannot span the memory of a large model. */
   private static ByteBuffer start(Lease payload) {
-    MemorySegment all = ((Float32Vector) payload.vector()).segment();
+    if (!(payload.vector() instanceof Float32Vector memory)) {
+      throw new IllegalArgumentException(
+          "payload of "
+              + payload.vector().precision()
+              + " in place of a tensor (expected FLOAT32)");
+    }
+    MemorySegment all = memory.segment();
     return all.asSlice(0, Math.min(all.byteSize(), MAX_IN_PLACE_OF_TENSOR)).asByteBuffer();
   }
 

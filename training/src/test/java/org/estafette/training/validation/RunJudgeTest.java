@@ -10,7 +10,6 @@ import java.util.Map;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.Score;
@@ -20,6 +19,7 @@ import org.estafette.training.feed.DataUse;
 import org.estafette.training.monitor.LastingFindings;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.Validation;
+import org.estafette.training.monitor.WorkGaps;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.WorkerMachine;
@@ -107,11 +107,9 @@ final class RunJudgeTest {
 
   @Test
   void shouldNameStepsThatTheSavedModelLacks() throws IOException {
-    monitor.decided(1, new Decision.Refused(header(0), Refusal.DIVERGED, ""));
-    monitor.decided(
-        1,
-        new Decision.Mixed(
-            PeerId.worker(0), new RoundReport(4, 128, 1, Double.NaN, 0), 1, 1, 0, 1, 0, 1));
+    monitor.restoreCounters(
+        monitor.counters().with(Map.of(), new WorkGaps.Lasting(0, 4, 0), null, List.of()));
+    push(0, 4, 2);
     push(1, 6, 2);
     monitor.gaps().saved(7);
 
