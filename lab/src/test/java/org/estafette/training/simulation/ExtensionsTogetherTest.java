@@ -39,6 +39,7 @@ final class ExtensionsTogetherTest {
           regions.names=[eu,us] stages.count=2    | a chain gets its parameters from the coordinator's server
           regions.names=[eu,us] paths.modules=1x2 | holds a single model
           simulation.lines.upload=1 stages.count=2 | in a run with stages
+          workers.count=2 simulation.regions.count=2 stages.count=2 | regions with stages
           """)
   void whatCannotWorkTogetherShouldBeRefused(String settings, String reason) {
     assertThatThrownBy(

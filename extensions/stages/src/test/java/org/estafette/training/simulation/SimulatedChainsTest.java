@@ -254,8 +254,5 @@ final class SimulatedChainsTest {
     assertThatThrownBy(() -> run("simulation.stages.chains=2"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("workers.count = 1");
-    assertThatThrownBy(() -> run("workers.count=2", "simulation.regions.count=2"))
-        .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("regions with stages");
   }
 }
