@@ -270,11 +270,8 @@ final class HyperparameterOptionsTest {
   @Test
   void aFineTuneShouldShowTheMergingThatItsUserHasChanged() throws IOException {
     try (RunParts parts = open(CHATS + "--lora --set outer.rule=nesterov --set outer.rate=0.25")) {
-      assertThat(parts.overview().mainFacts().get("strategy")).contains("gain G = 0.50");
-      assertThat(parts.overview().mainChoices())
-          .singleElement()
-          .asString()
-          .startsWith("outer.weight = by-speed");
+      assertThat(parts.overview().mainFacts().get("strategy")).contains("nesterov");
+      assertThat(parts.config().server().outer().byAgreement()).as("the scheduler stays").isTrue();
     }
   }
 

@@ -11,6 +11,7 @@ import org.estafette.algorithm.outer.DelayedNesterov;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.algorithm.outer.PhasedOuter;
+import org.estafette.algorithm.outer.RuleTraits;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
@@ -310,9 +311,11 @@ public final class ConfiguredMethods {
       return Double.NaN;
     }
     OuterOptimizer outer = outer(config, 1, Precision.FLOAT32);
+    // Weights by agreement make up for a rule that divides each push.
+    int divisor = config.server().outer().byAgreement() ? RuleTraits.of(outer).divisor() : 1;
     return config.synchronous() && config.server().outer().weight() != ServerPlan.BY_STEPS
-        ? outer.displacement(1)
-        : config.workers().count() * outer.displacement(weight(config));
+        ? outer.displacement(divisor)
+        : config.workers().count() * outer.displacement(divisor * weight(config));
   }
 
   /**

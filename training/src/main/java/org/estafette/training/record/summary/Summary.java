@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param pushes by outcome
  * @param staleness of the applied pushes
  * @param gain G = K·w·lr/(1−β): how far K equal pushes move the model in total. With weights by
- *     agreement it is 1, although pushes that differ weigh more
+ *     agreement and plain outer steps it is 1, although pushes that differ weigh more
  * @param checkpoint the last checkpoint, relative to the run folder; null if there is none
  * @param seed the run's seed
  * @param modelVersion updates of the global model
