@@ -22,7 +22,7 @@ import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a differentially private run with its account, across resumes and failovers. */
-public final class PrivateRun {
+final class PrivateRun {
   private PrivateRun() {}
 
   /**

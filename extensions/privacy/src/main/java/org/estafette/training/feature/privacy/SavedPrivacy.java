@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param delta for which that holds
  * @param rounds by their noise and sampling
  */
-public record SavedPrivacy(double epsilon, double delta, List<Rounds> rounds) {
+record SavedPrivacy(double epsilon, double delta, List<Rounds> rounds) {
   public static final String FILE = "privacy.json";
 
   /** What a checkpoint says; null if it lists no rounds. */

@@ -20,7 +20,7 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 
 /** The rows of a file that have a label. */
-public final class LabelledTable {
+final class LabelledTable {
   /** Not the run's seed: a resumed run may change that, and must hold out the same rows. */
   private static final long SPLIT_KEY = CounterRandom.key("validation rows of a table");
 

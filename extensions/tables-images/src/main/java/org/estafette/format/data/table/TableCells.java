@@ -19,7 +19,7 @@ import org.estafette.format.data.file.UnreadableDataException;
  * @param names of the columns; empty where the header has none
  * @param separator of the cells; {@link #TYPED} if the file is no text
  */
-public record TableCells(String file, List<String> names, List<Row> rows, char separator) {
+record TableCells(String file, List<String> names, List<Row> rows, char separator) {
   /** The separator of Parquet, in which a number has only one spelling. */
   static final char TYPED = 0;
 

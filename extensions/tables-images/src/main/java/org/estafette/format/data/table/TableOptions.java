@@ -11,7 +11,7 @@ import org.estafette.format.data.file.TextDecoder;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of {@code data.kind = "table"}. */
-public record TableOptions(OptionValues values) {
+record TableOptions(OptionValues values) {
   public static final Option<String> LABEL =
       Option.text(
           "table.label", "", "The column that is predicted (extensions/tables-images/README.md).");
