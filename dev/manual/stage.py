@@ -20,7 +20,7 @@ EXTENSIONS = set(ROOT.glob("extensions/*/README.md"))
 
 #: Code is matched first, so that what looks like a link inside it stays as it is.
 LINK = re.compile(r"(?s:```.*?```)|`[^`\n]+`|\]\((?!\w+:)(?P<file>[^)#\s]+)")
-MOVE = re.compile(r"^\| docs/(\S+) \| \[.+?\]\(\.\./\.\./(.+?)\)", re.MULTILINE)
+MOVE = re.compile(r"^\| docs/(\S+) \| \[.+?\]\(\.\./\.\./(.+?)[#)]", re.MULTILINE)
 REMOTE_RESOURCE = re.compile(r"""(!\[[^\]]*\]\(|\bsrc=["']?)(https?:)?//""")
 COPIED_SUFFIXES = {".csv", ".html", ".json", ".jsonl", ".png", ".safetensors", ".svg"}
 BUILD_FOLDERS = {"__pycache__", "target"}
