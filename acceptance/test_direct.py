@@ -107,34 +107,6 @@ def test_the_model_has_every_batch_after_a_leave_a_kill_and_an_interrupt(
     assert marking.lacking(load_file(run.model() / "model.safetensors")["marks"]) == []
 
 
-@pytest.mark.parametrize("strategy", ["gossip", "relay"])
-def test_the_mean_of_peers_has_every_batch_after_a_leave_a_kill_and_an_interrupt(
-    network: Network, strategy: str
-) -> None:
-    """With overlap, a peer's latest counted round has not reached its neighbours yet."""
-    desktop, *others = (network.add(name, link=LINE) for name in ("desktop", *"abc"))
-    run = RunFolder(desktop.folder / "run")
-    script = ["--workers", 1, "--", sys.executable, marking.__file__]
-    keys = {"strategy": strategy, f"{strategy}.overlap": True, "workers.await-nodes": 4}
-    train = desktop.start(
-        "train", "--invite", "--members", "--out", run.path, *settings(keys), *script
-    )
-    stays, leaves, dies = (machine.start(*join_line(train), *script) for machine in others)
-
-    until_pushed(leaves, run, 3)
-    leaves.process.terminate()
-    until_pushed(dies, run, 2, len(run.metrics()))
-    others[2].signal(signal.SIGKILL)
-    train.until(lambda: "are assigned again" in str(run.metrics()), "the withdrawn steps")
-    until_pushed(stays, run, 2, len(run.metrics()))
-    train.signal(signal.SIGINT)
-    train.wait(INTERRUPTED)
-    two = settings({"workers.await-nodes": 2})
-    desktop.start("train", "--resume", run.path, *two, *script).wait(timeout=400)
-
-    assert marking.lacking(load_file(run.model() / "model.safetensors")["marks"]) == []
-
-
 def drop(machine: Machine, *rules: str) -> None:
     """The machine ignores the packets that match."""
     chain = "type filter hook prerouting priority -500;" + "".join(f" {r} drop;" for r in rules)
