@@ -27,7 +27,7 @@ public record Assignment(
   }
 
   /** This assignment for one phase of a multi-exchange round. */
-  public Assignment atStage(int phase) {
-    return new Assignment(round, order.atStage(phase), reason, overlapped, format);
+  public Assignment atPhase(int phase) {
+    return new Assignment(round, order.atPhase(phase), reason, overlapped, format);
   }
 }

@@ -397,7 +397,7 @@ final class Lockstep extends Pacing {
 
   @Override
   Assignment inPhase(Assignment round) {
-    return phased == null ? round : round.atStage(phased.phase());
+    return phased == null ? round : round.atPhase(phased.phase());
   }
 
   @Override

@@ -40,7 +40,7 @@ public record TrainOrder(
   }
 
   /** The same work in another phase. */
-  public TrainOrder atStage(int other) {
+  public TrainOrder atPhase(int other) {
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, other, share);
   }
 

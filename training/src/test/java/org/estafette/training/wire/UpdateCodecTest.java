@@ -66,7 +66,7 @@ final class UpdateCodecTest {
             new Outcome.Welcome(),
             new Assignment(
                 10, work.order(), "with what follows", new TrainOrder(7, 2, 9, 1, 3), null)),
-        new GlobalModel(model, PAYLOAD, 11, new Outcome.Welcome(), work.atStage(2)),
+        new GlobalModel(model, PAYLOAD, 11, new Outcome.Welcome(), work.atPhase(2)),
         new GlobalModel(model, PAYLOAD, 11, new Outcome.Applied(43, 2, 0.5), work),
         new GlobalModel(
             model,
