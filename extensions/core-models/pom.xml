@@ -19,6 +19,12 @@
       <artifactId>estafette-training</artifactId>
     </dependency>
     <dependency>
+      <!-- Only the command line loads the options, so a program that uses the library needs none. -->
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-cli</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>com.google.auto.service</groupId>
       <artifactId>auto-service-annotations</artifactId>
     </dependency>

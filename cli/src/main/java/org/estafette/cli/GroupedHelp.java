@@ -6,9 +6,12 @@ import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.estafette.cli.options.OptionProvider;
+import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.train.TrainingOptions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,13 +42,14 @@ final class GroupedHelp {
           group(
               "More machines",
               "--job --route --machines --invite --members --host --port --nodes-only --keys --open"
-                  + " --join --regions"),
+                  + " --join"),
           group(
               "Workers and devices",
               "--engine --device --workers --threads --processes --standby --faults"),
-          group("Large and stored models", "--base-format --stages --paths --base --init"),
-          group("Tables", "--label --ignore --categorical --modality --site"),
-          group("Output", "--verbose --plain --json --help --version"));
+          group("Large and stored models", "--base-format --base --init"));
+
+  private static final HelpGroup<String> OUTPUT =
+      group("Output", "--verbose --plain --json --help --version");
 
   private static final int NAME_COLUMNS = 14;
 
@@ -89,9 +93,12 @@ final class GroupedHelp {
     return list.toString();
   }
 
-  /** Groups the options of a command that starts a run, and leaves other commands alone. */
+  /** Adds the examples of extensions, and groups the options of a command that starts a run. */
   static void options(CommandLine command) {
     CommandSpec spec = command.getCommandSpec();
+    List<String> footer = new ArrayList<>(List.of(spec.usageMessage().footer()));
+    ProvidedOptions.of(spec).forEach(provider -> footer.addAll(provider.examples(spec.name())));
+    spec.usageMessage().footer(footer.toArray(String[]::new));
     if (spec.mixins().values().stream().anyMatch(m -> m.userObject() instanceof TrainingOptions)) {
       spec.usageMessage().abbreviateSynopsis(true);
       command.getHelpSectionMap().put(SECTION_KEY_OPTION_LIST, GroupedHelp::optionList);
@@ -102,13 +109,27 @@ final class GroupedHelp {
     CommandSpec spec = help.commandSpec();
     List<OptionSpec> rest = new ArrayList<>(spec.options());
     StringBuilder list = new StringBuilder();
-    for (HelpGroup<String> group : OPTIONS) {
-      List<OptionSpec> options =
-          group.members().stream().map(spec::findOption).filter(Objects::nonNull).toList();
-      rest.removeAll(options);
-      list.append(section(help, group.heading(), options));
-    }
+    groups(spec)
+        .forEach((heading, names) -> {
+          List<OptionSpec> options =
+              names.stream().map(spec::findOption).filter(Objects::nonNull).toList();
+          rest.removeAll(options);
+          list.append(section(help, heading, options));
+        });
     return list.append(section(help, UNGROUPED, rest)).toString();
+  }
+
+  /** The names of the options under each heading, with those of extensions. */
+  private static Map<String, List<String>> groups(CommandSpec spec) {
+    Map<String, List<String>> groups = new LinkedHashMap<>();
+    OPTIONS.forEach(group -> groups.put(group.heading(), new ArrayList<>(group.members())));
+    for (OptionProvider provider : ProvidedOptions.of(spec)) {
+      List<String> names = groups.computeIfAbsent(provider.heading(), _ -> new ArrayList<>());
+      CommandSpec.forAnnotatedObject(provider).options().forEach(o -> names.add(o.longestName()));
+    }
+    groups.remove("");
+    groups.put(OUTPUT.heading(), OUTPUT.members());
+    return groups;
   }
 
   private static String section(Help help, String heading, List<OptionSpec> options) {

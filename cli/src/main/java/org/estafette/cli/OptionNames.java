@@ -2,11 +2,12 @@ package org.estafette.cli;
 
 import static java.util.Map.entry;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.estafette.cli.options.TableFlags;
+import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.train.HyperparameterOptions;
 import org.estafette.training.config.ConfigReader;
 import picocli.CommandLine.Model.OptionSpec;
@@ -22,7 +23,6 @@ final class OptionNames {
       Map.ofEntries(
           entry("--base-format", "model.base"),
           entry("--batch", HyperparameterOptions.BATCH),
-          entry("--categorical", "data.table.categorical"),
           entry("--chat-template", "data.chat-template"),
           entry("--context", HyperparameterOptions.CONTEXT),
           entry("--data", "data.path"),
@@ -34,25 +34,19 @@ final class OptionNames {
           entry("--fields", "data.fields"),
           entry("--group", "rewards.group"),
           entry("--host", "cluster.host"),
-          entry("--ignore", TableFlags.IGNORE),
           entry("--keys", "security.keys"),
           entry("--open", "security.open"),
           entry("--members", "gateway.members"),
-          entry("--label", "data.table.label"),
           entry("--loss", "loss.kind"),
           entry("--lr", HyperparameterOptions.RATE),
           entry("--memory", "compute.memory"),
-          entry("--modality", "data.table.modalities"),
-          entry("--paths", "paths.modules"),
           entry("--port", "cluster.port"),
           entry("--rank", HyperparameterOptions.RANK),
           entry("--region", "regions.join"),
-          entry("--regions", "regions.names"),
           entry("--reward", "rewards.scores"),
           entry("--reward-weights", "rewards.weights"),
           entry("--score", "evaluation.score"),
           entry("--seed", "seed"),
-          entry("--stages", "stages.count"),
           entry("--temperature", "rewards.temperature"),
           entry("--threads", "compute.threads"),
           entry("--tokenizer", "data.tokenizer"),
@@ -75,8 +69,11 @@ final class OptionNames {
         keys.contains("data.kind")
             ? message
             : message.replaceFirst("^estafette\\.data\\.kind = (text|table): ", "");
+    Map<String, String> keyOfOption = new HashMap<>(KEYS);
+    ProvidedOptions.of(typed.commandSpec())
+        .forEach(provider -> keyOfOption.putAll(provider.keys()));
     for (OptionSpec option : typed.matchedOptionsSet()) {
-      String key = KEYS.get(option.longestName());
+      String key = keyOfOption.get(option.longestName());
       if (key != null && !keys.contains(key)) {
         text = replaced(text, key, option);
       }

@@ -11,6 +11,7 @@ import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.feed.DataExtension;
 import org.estafette.training.machine.ConfiguredThreads;
 import org.estafette.training.python.Gpus;
 import org.estafette.training.record.RunFolder;
@@ -46,10 +47,13 @@ public final class TaskSettings {
    * @throws ConfigException if the run gives certain machines a part that no other can take
    */
   public static void refuseFixedParts(Settings run) {
-    Stream.concat(
-            Stream.of("gateway.machines", "cluster.join", "data.table.sites"),
+    Stream.of(
+            Stream.of("gateway.machines", "cluster.join"),
             Extensions.all(SectionProvider.class).stream()
-                .flatMap(extension -> extension.aboutMachines().stream()))
+                .flatMap(extension -> extension.aboutMachines().stream()),
+            Extensions.all(DataExtension.class).stream()
+                .flatMap(data -> data.aboutMachines().stream()))
+        .flatMap(keys -> keys)
         .flatMap(run::in)
         .filter(s -> !s.value().equals(ConfigReader.reference().getValue("estafette." + s.key())))
         .findFirst()

@@ -5,7 +5,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.session.StoredModel;
-import org.estafette.cli.options.TableFlags;
+import org.estafette.cli.options.OptionProvider;
+import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.options.TypedValues;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.data.folder.SplitUse;
@@ -13,6 +14,7 @@ import org.estafette.format.data.hub.HubData;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the workers of a joining machine use: options of {@code node} and {@code doctor --join}. */
@@ -23,18 +25,6 @@ public final class WorkerOptions {
       description =
           "Workers on this machine. Default: chosen from the model, cores, GPUs and memory.")
   public @Nullable Integer workers;
-
-  @Option(
-      names = "--stages",
-      paramLabel = "N",
-      description =
-          "1: hold the whole model, even if the run has stages. Default: as the run has it.")
-  @Nullable String stages;
-
-  @Option(
-      names = "--core",
-      description = "Train only the run's core model, which takes less time and memory.")
-  boolean core;
 
   @Option(
       names = "--threads",
@@ -64,13 +54,6 @@ public final class WorkerOptions {
   @Nullable String validation;
 
   @Option(
-      names = "--ignore",
-      paramLabel = "COLUMN",
-      split = ",",
-      description = "Columns of this node's table to leave out.")
-  List<String> ignore = List.of();
-
-  @Option(
       names = "--reward",
       paramLabel = "FILE.py:FUNCTION",
       description = "A copy of a reward function, for own data or a private run; may be repeated.")
@@ -97,6 +80,10 @@ public final class WorkerOptions {
       description = "The engine that computes: auto, java (built in) or torch (PyTorch).")
   @Nullable String engine;
 
+  @Mixin
+  ProvidedOptions<OptionProvider.OfWorkers> provided =
+      new ProvidedOptions<>(OptionProvider.OfWorkers.class);
+
   /** Checks the options, and returns their settings. */
   public Settings settings() throws IOException {
     if (workers != null) {
@@ -105,10 +92,8 @@ public final class WorkerOptions {
     if (memory != null) {
       Processors.checkMemory(memory);
     }
-    return Settings.NONE
-        .withOption(
-            "--stages", "stages.count", stages == null ? null : TypedValues.countOrWord(stages))
-        .withOption("--core", "core.training", core ? "core" : null)
+    return provided
+        .settings()
         .withOption("--data", "data.path", data == null ? null : locations(data))
         .withOption(
             "--validation",
@@ -116,7 +101,6 @@ public final class WorkerOptions {
             validation == null
                 ? null
                 : TypedValues.absolute(HubData.folder(validation, SplitUse.MEASURING, _ -> {})))
-        .withOption("--ignore", TableFlags.IGNORE, TableFlags.list(ignore))
         .withOption(
             "--base",
             "model.init",

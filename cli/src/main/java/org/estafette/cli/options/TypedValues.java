@@ -10,6 +10,7 @@ import org.estafette.format.hub.HubName;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.config.setting.ConfigException;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the values that several commands take, and turns them into those of settings. */
 public final class TypedValues {
@@ -83,5 +84,10 @@ public final class TypedValues {
   public static Object shareOrLocation(String given) {
     boolean number = given.matches("[0-9]*\\.?[0-9]+") && !Files.exists(Path.of(given));
     return number ? Double.valueOf(given) : dataLocation(given);
+  }
+
+  /** The values of an option that may be repeated; null if it is not given. */
+  public static @Nullable List<String> list(List<String> texts) {
+    return texts.isEmpty() ? null : texts.stream().map(String::strip).toList();
   }
 }

@@ -60,7 +60,6 @@ import picocli.CommandLine.Mixin;
       "  estafette simulate conf/sim/mixture.conf",
       "  estafette simulate conf/sim/mixture.conf --seed 43 --set outer.rate=0.35",
       "  estafette simulate conf/sim/mixture.conf --faults kill-worker",
-      "  estafette simulate --stages 4 --workers 1   a chain of four machines",
       "  estafette simulate --resume                 continue the newest run",
     })
 public final class SimulateCommand implements Callable<Integer> {

@@ -27,8 +27,9 @@ import org.estafette.actor.session.RunStart;
 import org.estafette.cache.UserCache;
 import org.estafette.cli.node.Launch;
 import org.estafette.cli.node.ServerOutput;
+import org.estafette.cli.options.OptionProvider;
+import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.options.RouteOption;
-import org.estafette.cli.options.TableFlags;
 import org.estafette.cli.options.TrainingProgram;
 import org.estafette.cli.options.TypedValues;
 import org.estafette.cli.print.FineTunePrinter;
@@ -98,7 +99,6 @@ import picocli.CommandLine.Option;
       "  estafette train --invite                    other machines can join",
       "  estafette train --machines                  the paired machines join",
       "  srun estafette train --out runs/mine --job  all tasks train one model",
-      "  estafette train --invite --stages 2         two machines share the layers",
       "  estafette train --resume                    continue the newest run",
       "  estafette train --resume runs/mine          continue that run",
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
@@ -204,13 +204,9 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
       description = "Initial parameters, in the format of a checkpoint's model.safetensors.")
   @Nullable Path init;
 
-  @Option(
-      names = "--site",
-      paramLabel = "FILE",
-      description =
-          "Another site's columns, as `data columns` prints them; may be repeated. The run waits"
-              + " for a node of each site.")
-  List<Path> sites = List.of();
+  @Mixin
+  ProvidedOptions<OptionProvider.OfTrain> provided =
+      new ProvidedOptions<>(OptionProvider.OfTrain.class);
 
   @Option(
       names = "--standby",
@@ -288,18 +284,15 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
   }
 
   private Settings settings() {
-    return Settings.NONE
+    return provided
+        .settings()
         .withOption("--invite", "gateway.enabled", invite ? true : null)
         .withOption("--members", "gateway.members", members ? true : null)
         .withOption("--open", "security.open", open ? true : null)
         .withOption("--machines", "gateway.machines", machines ? true : null)
         .withOption("--join", "cluster.join", join)
         .withOption("--keys", "security.keys", keys == null ? null : TypedValues.absolute(keys))
-        .withOption("--init", "model.init", init == null ? null : TypedValues.nameOrLocation(init))
-        .withOption(
-            "--site",
-            "data.table.sites",
-            TableFlags.list(sites.stream().map(TypedValues::absolute).toList()));
+        .withOption("--init", "model.init", init == null ? null : TypedValues.nameOrLocation(init));
   }
 
   /** The address is the gateway's if that is enabled, be it by the run's folder or a file. */
@@ -332,10 +325,7 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
         throw new ConfigException(
             "--model with a program of your own (expected the program to load its model itself)");
       }
-      if (options.table.label != null) {
-        throw new ConfigException(
-            "--label with a program of your own (expected the program to read its table itself)");
-      }
+      options.provided.all().forEach(OptionProvider.OfRun::checkWithProgram);
       Collection<String> own = options.hyperparameters.given().values();
       if (!own.isEmpty()) {
         throw new ConfigException(

@@ -9,8 +9,9 @@ import java.util.Objects;
 import org.estafette.actor.session.PretrainedModel;
 import org.estafette.cli.options.BaseOption;
 import org.estafette.cli.options.ChatOptions;
+import org.estafette.cli.options.OptionProvider;
+import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.options.ScoreOptions;
-import org.estafette.cli.options.TableFlags;
 import org.estafette.cli.options.TypedValues;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
@@ -93,13 +94,9 @@ public final class TrainingOptions {
 
   @Mixin public ChatOptions chats = new ChatOptions();
 
-  @Mixin TableFlags table = new TableFlags();
-
-  @Option(
-      names = "--modality",
-      paramLabel = "NAME=COLUMNS",
-      description = "A group of a table's columns, such as blood=crp,glucose; may be repeated.")
-  List<String> modalities = List.of();
+  @Mixin
+  ProvidedOptions<OptionProvider.OfRun> provided =
+      new ProvidedOptions<>(OptionProvider.OfRun.class);
 
   @Option(
       names = "--loss",
@@ -125,30 +122,6 @@ public final class TrainingOptions {
           "Number of workers. Default: `train` chooses it from the model, cores, GPUs and memory;"
               + " `simulate` has 2.")
   @Nullable Integer workers;
-
-  @Option(
-      names = "--stages",
-      paramLabel = "N",
-      description =
-          "Pipeline parallelism: divide each worker's layers among N machines, processes or"
-              + " threads. Default: auto, only if the model does not fit.")
-  @Nullable String stages;
-
-  @Option(
-      names = "--paths",
-      paramLabel = "AxB",
-      description =
-          "Train a mixture of paths: levels of layers with A, B, ... alternative modules, such as"
-              + " 2x2. Each worker holds one path.")
-  @Nullable String paths;
-
-  @Option(
-      names = "--regions",
-      paramLabel = "A,B",
-      description =
-          "Give each of these regions a server of its own, so that only this server uses the slow"
-              + " link to the main one.")
-  @Nullable String regions;
 
   @Option(
       names = "--threads",
@@ -277,7 +250,7 @@ public final class TrainingOptions {
         .over(hyperparameters.settings())
         .over(rewards.settings())
         .over(chats.settings())
-        .over(table.settings())
+        .over(provided.settings())
         .over(ScoreOptions.settings(score, answerTokens))
         .over(ownSettings());
   }
@@ -289,7 +262,6 @@ public final class TrainingOptions {
             "--validation",
             "data.validation",
             validation == null ? null : TypedValues.shareOrLocation(validation))
-        .withOption("--modality", "data.table.modalities", TableFlags.list(modalities))
         .withOption(
             "--tokenizer",
             "data.tokenizer",
@@ -297,13 +269,6 @@ public final class TrainingOptions {
         .withOption("--loss", "loss.kind", loss)
         .withOption("--base-format", "model.base", baseFormat)
         .withOption("--workers", "workers.count", workers)
-        .withOption(
-            "--stages", "stages.count", stages == null ? null : TypedValues.countOrWord(stages))
-        .withOption("--paths", "paths.modules", paths)
-        .withOption(
-            "--regions",
-            "regions.names",
-            regions == null ? null : TableFlags.list(List.of(regions.split(",", -1))))
         .withOption("--threads", "compute.threads", threads)
         .withOption("--tokens", "tokens", tokens)
         .withOption("--epochs", "epochs", epochs)

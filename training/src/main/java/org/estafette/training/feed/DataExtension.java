@@ -1,5 +1,6 @@
 package org.estafette.training.feed;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,6 +21,9 @@ public interface DataExtension {
 
   /** The value of {@code data.kind}. */
   String kind();
+
+  /** The keys that, once they are changed, give certain machines a part that no other can take. */
+  List<String> aboutMachines();
 
   /** What a new run settles once, before it opens its data. */
   Settings settle(RunConfig config, Consumer<Notice> notices) throws UnreadableDataException;

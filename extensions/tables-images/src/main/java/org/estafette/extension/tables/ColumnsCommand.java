@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.estafette.actor.cli.CommandProvider;
 import org.estafette.algorithm.method.OptionValues;
-import org.estafette.cli.options.TableFlags;
 import org.estafette.cli.options.TypedValues;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.data.table.TableColumns;

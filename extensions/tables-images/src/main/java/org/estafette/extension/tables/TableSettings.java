@@ -59,6 +59,11 @@ public final class TableSettings implements DataExtension, FilesSection.Secrecy 
   }
 
   @Override
+  public List<String> aboutMachines() {
+    return List.of("data.table.sites");
+  }
+
+  @Override
   public Settings settle(RunConfig config, Consumer<Notice> notices)
       throws UnreadableDataException {
     String kind = config.model().kind().name();
