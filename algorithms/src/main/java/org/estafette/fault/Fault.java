@@ -47,15 +47,15 @@ public sealed interface Fault {
   }
 
   /**
-   * A fault that strikes one stage of a chain, and not the chain's worker as a whole.
+   * A fault that strikes one part of a worker that is divided among machines.
    *
-   * @param stage its position in the chain, from 0
-   * @param fault a {@link Kill}, {@link Freeze} or {@link Slow} that names the chain's worker
+   * @param index of the part, from 0
+   * @param fault a {@link Kill}, {@link Freeze} or {@link Slow} that names the worker
    */
-  record OfStage(int stage, Fault fault) implements Fault {
-    public OfStage {
-      if (stage < 0) {
-        throw new IllegalArgumentException("stage=" + stage + " (expected >= 0)");
+  record OfPart(PartKind kind, int index, Fault fault) implements Fault {
+    public OfPart {
+      if (index < 0) {
+        throw new IllegalArgumentException(kind.name() + "=" + index + " (expected >= 0)");
       }
       if (!(fault instanceof Kill || fault instanceof Freeze || fault instanceof Slow)
           || FaultKind.named(fault).getFirst().isServer()) {
@@ -64,7 +64,7 @@ public sealed interface Fault {
       }
     }
 
-    /** The chain's worker. */
+    /** The worker that the part belongs to. */
     public PeerId who() {
       return FaultKind.named(fault).getFirst();
     }

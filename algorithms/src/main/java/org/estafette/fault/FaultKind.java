@@ -59,7 +59,7 @@ public enum FaultKind {
       case Fault.Kill f -> KILL;
       case Fault.Freeze f -> FREEZE;
       case Fault.Slow f -> SLOW;
-      case Fault.OfStage f -> of(f.fault());
+      case Fault.OfPart f -> of(f.fault());
       case Fault.Cut f -> CUT;
       case Fault.Partition f -> PARTITION;
       case Fault.Lose f -> LOSE;
@@ -81,7 +81,7 @@ public enum FaultKind {
       case Fault.Kill f -> List.of(f.who());
       case Fault.Freeze f -> List.of(f.who());
       case Fault.Slow f -> List.of(f.who());
-      case Fault.OfStage f -> named(f.fault());
+      case Fault.OfPart f -> named(f.fault());
       case Fault.Cut f -> List.of(f.from(), f.to());
       case Fault.Partition f -> List.copyOf(f.side());
       case Fault.Poison f -> List.of(f.who());
@@ -113,7 +113,7 @@ public enum FaultKind {
               + number(f.factor())
               + " times as long for "
               + seconds(f.seconds());
-      case Fault.OfStage f -> "stage " + f.stage() + " of " + text(f.fault());
+      case Fault.OfPart f -> f.kind().name() + " " + f.index() + " of " + text(f.fault());
       case Fault.Cut f ->
           "messages from "
               + f.from()

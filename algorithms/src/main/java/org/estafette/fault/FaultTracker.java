@@ -38,7 +38,7 @@ public final class FaultTracker {
   public long began(double at, Fault fault) {
     long id = next++;
     open.put(id, new Entry(fault));
-    if ((fault instanceof Fault.OfStage s ? s.fault() : fault) instanceof Fault.Kill k) {
+    if ((fault instanceof Fault.OfPart p ? p.fault() : fault) instanceof Fault.Kill k) {
       dead.put(k.who(), new Death(id, at));
     }
     report(at, id, fault, FaultEvent.Phase.BEGAN, FaultKind.text(fault), 0);

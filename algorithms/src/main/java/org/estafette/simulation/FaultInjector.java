@@ -58,34 +58,33 @@ final class FaultInjector {
           tracker.refused(now, f, "the server's state is never saved");
       case Fault.FillShm f -> tracker.refused(now, f, "the simulator has no shared memory");
       case Fault.KillDriver f -> tracker.refused(now, f, "the simulator has no media driver");
-      case Fault.OfStage f -> injectIntoStage(now, f);
+      case Fault.OfPart f -> injectIntoPart(now, f);
       case Fault.SkewClock f -> tracker.refused(now, f, "the simulator has no wall clock");
       default -> simulator.activeFaults.begin(now, tracker.began(now, fault), fault);
     }
   }
 
-  private void injectIntoStage(double now, Fault.OfStage fault) {
+  private void injectIntoPart(double now, Fault.OfPart fault) {
     SimulatedNode<?> node = simulator.node(fault.who());
     if (!node.live) {
       tracker.refused(now, fault, fault.who() + " is dead");
-    } else if (!(node.setup().stepTime() instanceof ChainTime chain)) {
-      tracker.refused(now, fault, fault.who() + " is not a chain of stages");
-    } else if (fault.stage() >= chain.stages()) {
+    } else if (!(node.setup().stepTime() instanceof DividedTime time)) {
+      tracker.refused(now, fault, fault.who() + " is not " + fault.kind().whole());
+    } else if (fault.index() >= time.parts()) {
       tracker.refused(
-          now, fault, fault.who() + " has only the stages 0 to " + (chain.stages() - 1));
+          now,
+          fault,
+          fault.who() + " has only the " + fault.kind().name() + "s 0 to " + (time.parts() - 1));
     } else if (fault.fault() instanceof Fault.Kill kill) {
       tracker.began(now, fault);
-      boolean others = Double.isInfinite(kill.downtime()) && chain.stages() > 1;
-      node.stageFaults.killed(fault.stage(), others);
-      if (others) {
-        chain.lose(fault.stage());
-      }
+      boolean others = Double.isInfinite(kill.downtime()) && time.parts() > 1;
+      time.kill(fault.index(), others);
       simulator.die(kill.who(), others ? simulator.plan.detection() : kill.downtime());
     } else {
       double until = now + fault.seconds();
       double factor = fault.fault() instanceof Fault.Slow s ? s.factor() : Double.POSITIVE_INFINITY;
       frozen.add(new Frozen(tracker.began(now, fault), until));
-      node.stageFaults.add(new ChainTime.Slowdown(fault.stage(), now, until, factor));
+      time.slow(fault.index(), now, until, factor);
     }
   }
 

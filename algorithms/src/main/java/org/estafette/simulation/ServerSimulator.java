@@ -163,7 +163,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
         || node.setup != null && node.setup.participant() instanceof ServingWorker;
   }
 
-  /** The servers of regions learn of deaths together with the server above them. */
+  /** Workers that serve others learn of deaths together with the server above them. */
   @Override
   void announceMembers(SimulatedNode<ServerWorker> node) {
     super.announceMembers(node);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNode<P extends Participant> implements Effects {
   final PeerId id;
   final Map<String, Long> timers = new HashMap<>(2);
-  final SimulatedStageFaults stageFaults = new SimulatedStageFaults();
+
   private final Simulator<P> simulator;
   private final SimulatedNetwork network;
   int incarnation;
@@ -204,19 +204,19 @@ final class SimulatedNode<P extends Participant> implements Effects {
   private double seconds(long round, TrainOrder order, double begins) {
     double slowness = simulator.activeFaults.slowness(simulator.now, id);
     double fixed = setup().stepTime().fixedShare();
-    return setup().stepTime() instanceof ChainTime chain
-        ? stageFaults.seconds(chain, round, order, begins, slowness)
+    return setup().stepTime() instanceof DividedTime time
+        ? time.seconds(round, order, begins, slowness)
         : setup().stepTime().seconds(round, order.steps())
             * (fixed + (1 - fixed) * order.share())
             * slowness;
   }
 
-  /** Moves the end of a round, if a stage has been held up since it began; returns whether. */
+  /** Moves the end of a round, if a part has been held up since it began; returns whether. */
   boolean postpone(ScheduledEvent.Trained t) {
-    if (!(setup().stepTime() instanceof ChainTime chain)) {
+    if (!(setup().stepTime() instanceof DividedTime time)) {
       return false;
     }
-    SimulatedStageFaults.End end = stageFaults.changedEnd(chain, t.round());
+    DividedTime.End end = time.changedEnd(t.round());
     if (end == null || end.at() <= simulator.now) {
       return false;
     }

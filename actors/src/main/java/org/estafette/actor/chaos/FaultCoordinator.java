@@ -160,7 +160,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       if (concerns(a.fault(), worker.id()) && !(a.fault() instanceof Fault.Freeze)) {
         tell(worker, id, a);
       }
-      tellHosts(id, a); // A chain may have new ones.
+      tellHosts(id, a); // A divided worker may have new ones.
     });
   }
 
@@ -204,7 +204,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       case Fault.SkewClock f ->
           refuse(f, "a run uses only monotonic clocks, so the wall clock has no effect");
       case Fault.KillDriver f -> killDriver(f);
-      case Fault.OfStage f -> strikeStage(f);
+      case Fault.OfPart f -> strikePart(f);
       default -> begin(fault);
     }
   }
@@ -234,17 +234,17 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     }
   }
 
-  private void strikeStage(Fault.OfStage f) {
-    List<HostInfo> stages = run.stagesOf(f.who());
-    if (f.stage() >= stages.size()) {
+  private void strikePart(Fault.OfPart f) {
+    List<HostInfo> hosts = run.hostsOf(f.who());
+    if (f.index() >= hosts.size()) {
       refuse(
           f,
-          stages.isEmpty()
-              ? f.who() + " is not a chain of stages at the moment"
-              : "the last stage of " + f.who() + " is " + (stages.size() - 1));
+          hosts.isEmpty()
+              ? f.who() + " is not " + f.kind().whole() + " at the moment"
+              : "the last " + f.kind().name() + " of " + f.who() + " is " + (hosts.size() - 1));
       return;
     }
-    HostInfo host = stages.get(f.stage());
+    HostInfo host = hosts.get(f.index());
     long id = tracker.began(now(), f);
     if (f.fault() instanceof Fault.Kill k) {
       if (host.guest() || !run.processes().kill(host.key(), k.downtime())) {
@@ -300,7 +300,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       case Fault.Freeze f -> f.who().equals(worker);
       case Fault.Slow f -> f.who().equals(worker);
       case Fault.Poison f -> f.who().equals(worker);
-      case Fault.FillDisk _, Fault.OfStage _ -> false;
+      case Fault.FillDisk _, Fault.OfPart _ -> false;
       default -> true;
     };
   }
@@ -340,7 +340,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     Active a = active.remove(id);
     long here = run.activeFaults().met(id);
     boolean once =
-        a != null && (a.fault() instanceof Fault.Freeze || a.fault() instanceof Fault.OfStage);
+        a != null && (a.fault() instanceof Fault.Freeze || a.fault() instanceof Fault.OfPart);
     tracker.addEffects(id, once ? 1 : here);
     tracker.ended(now(), id);
   }

@@ -56,7 +56,7 @@ public final class FaultInjection implements FaultHooks {
   private @Nullable Consumer<ServerMessage> serving;
   private volatile boolean over;
   private @Nullable Hosts hosts;
-  private Map<PeerId, List<HostInfo>> stages = Map.of();
+  private Map<PeerId, List<HostInfo>> hostsOfWorkers = Map.of();
 
   private FaultInjection(RunConfig config) {
     this.workers = config.workers().count();
@@ -93,15 +93,15 @@ public final class FaultInjection implements FaultHooks {
   /** Lets faults reach the hosts of a divided model. Must come before {@link #begin}. */
   public void reach(Hosts all, Map<PeerId, List<HostInfo>> ofWorkers) {
     hosts = all;
-    stages = ofWorkers;
+    hostsOfWorkers = ofWorkers;
   }
 
   List<HostInfo> hosts() {
     return hosts == null ? List.of() : hosts.all();
   }
 
-  List<HostInfo> stagesOf(PeerId worker) {
-    return stages.getOrDefault(worker, List.of());
+  List<HostInfo> hostsOf(PeerId worker) {
+    return hostsOfWorkers.getOrDefault(worker, List.of());
   }
 
   void inject(HostInfo host, long id, Fault fault, double left, long seed) {

@@ -21,10 +21,10 @@ public interface SimulatedGroups {
     /**
      * Empty if the run has no groups.
      *
-     * @param chains whether some workers are chains of stages
+     * @param divided whether some workers are {@link DividedWorkers}
      * @param faults whether the run has a plan of faults
      */
-    Optional<SimulatedGroups> groups(Exchange.Setup setup, boolean chains, boolean faults);
+    Optional<SimulatedGroups> groups(Exchange.Setup setup, boolean divided, boolean faults);
   }
 
   /** The links between all slots, given the one between groups. */

@@ -1,6 +1,5 @@
 package org.estafette.training.simulation;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -8,7 +7,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
@@ -83,8 +81,10 @@ public final class SimulatedRun implements AutoCloseable {
   private final HistoryListener history;
   private final @Nullable LocalTrainer[] trainers;
 
-  /** Of the first workers, which are chains of stages. */
-  private final @Nullable SimulatedChain[] chains;
+  private final @Nullable DividedWorkers divided;
+
+  /** The first slot of a worker that is not divided. */
+  private final int firstWhole;
 
   /** A worker's replacement inherits the state of its codec. */
   private final @Nullable PushEncoder[] encoders;
@@ -162,19 +162,23 @@ public final class SimulatedRun implements AutoCloseable {
     this.config = parts.config();
     this.ownMailbox = ConfiguredMailbox.hasOwnMethod(config);
     this.history = history;
-    this.chains =
-        new SimulatedChain
-            [Extensions.all(SimulatedChain.Provider.class).stream()
-                .mapToInt(p -> p.chains(config))
-                .sum()];
+    this.divided =
+        Extensions.first(
+                DividedWorkers.Provider.class,
+                other ->
+                    other.divide(
+                        parts,
+                        this::lease,
+                        text -> monitor.event(now(), Metric.RunKind.NOTE, text)))
+            .orElse(null);
+    this.firstWhole = divided == null ? 0 : divided.count();
     this.parts = parts;
     this.monitor = monitor;
     this.faults = ConfiguredFaults.plan(config);
     this.groups =
         Extensions.first(
                 SimulatedGroups.Provider.class,
-                other ->
-                    other.groups(parts.exchange().setup(), chains.length > 0, !faults.isEmpty()))
+                other -> other.groups(parts.exchange().setup(), divided != null, !faults.isEmpty()))
             .orElse(null);
     this.servers = groups == null ? 0 : groups.serverSlots();
     this.nodes = config.simulation().nodes();
@@ -215,7 +219,7 @@ public final class SimulatedRun implements AutoCloseable {
         .mapToObj(PeerId::worker)
         .forEach(server::startedByCoordinator);
     for (int slot = 0; slot < trainers.length; slot++) {
-      server.admit(PeerId.worker(slot), false, slot >= chains.length && parts.engine().divides());
+      server.admit(PeerId.worker(slot), false, slot >= firstWhole && parts.engine().divides());
     }
     if (config.simulation().parameters() > 0) {
       ServerSchedule.standsFor(server, config.simulation().parameters());
@@ -331,8 +335,8 @@ public final class SimulatedRun implements AutoCloseable {
     if (node != null) {
       return link(node.latency(), node.bandwidth());
     }
-    // A chain's worker is at the server; only its stages are far away.
-    return slot < chains.length ? Link.INSTANT : usual;
+    // A divided worker is at the server; only its parts are far away.
+    return slot < firstWhole ? Link.INSTANT : usual;
   }
 
   /** Null if the slot is one of the run's own. */
@@ -364,14 +368,14 @@ public final class SimulatedRun implements AutoCloseable {
     }
     // Within a group, links are fast.
     PushEncoder encoder = servers == 0 ? encoder(slot) : null;
-    if (slot < chains.length) {
-      SimulatedChain chain = chain(slot, incarnation, encoder);
+    if (divided != null && slot < firstWhole) {
+      DividedWorkers.Worker worker = divided.start(slot, incarnation, encoder);
       return new SimulatedWorkerParts<>(
           parts
               .servers()
-              .newWorker(RUN, timeout, chain.stepSeconds(), encoder, key(slot, incarnation)),
-          chain.trainer(),
-          chain.time());
+              .newWorker(RUN, timeout, worker.stepSeconds(), encoder, key(slot, incarnation)),
+          worker.trainer(),
+          worker.time());
     }
     // As among real machines, the server has to find out how fast each is.
     double seconds = nodes.isEmpty() ? stepSeconds(slot) : Double.NaN;
@@ -384,41 +388,18 @@ public final class SimulatedRun implements AutoCloseable {
         stepTime(slot, incarnation));
   }
 
-  private SimulatedChain chain(int slot, int incarnation, @Nullable PushEncoder encoder) {
-
-    SimulatedChain former = chains[slot];
-
-    if (former != null) {
-      chains[slot] = null;
-      former.close();
-    }
-    SimulatedChain chain =
-        Extensions.all(SimulatedChain.Provider.class)
-            .getFirst()
-            .of(parts, former, slot, incarnation, encoder, pool::lease);
-    chains[slot] = chain;
-    if (former != null && !former.division().equals(chain.division())) {
-      chain.division().forEach(this::noteOnStages);
-    }
-    return chain;
-  }
-
-  private void noteOnStages(String line) {
-    monitor.event(now(), Metric.RunKind.NOTE, EventTopic.STAGES.text(line));
-  }
-
-  private Stream<SimulatedChain> chains() {
-    return Arrays.stream(chains).filter(Objects::nonNull);
-  }
-
-  /** Reports who has which layers, if the run has chains and has started. */
+  /** Reports what the machines of divided workers have to do, once the run has started. */
   public void reportDivision() {
-    chains().flatMap(chain -> chain.division().stream()).forEach(this::noteOnStages);
+    if (divided != null) {
+      divided.reportDivision();
+    }
   }
 
-  /** Reports the busy share of each stage, if the run has chains. */
+  /** Reports how busy the machines of divided workers have been. */
   public void reportBusyShares() {
-    chains().map(SimulatedChain::busy).filter(Objects::nonNull).forEach(this::noteOnStages);
+    if (divided != null) {
+      divided.reportBusyShares();
+    }
   }
 
   private @Nullable PushEncoder encoder(int slot) {
@@ -432,7 +413,7 @@ public final class SimulatedRun implements AutoCloseable {
     if (lines != null) {
       bandwidth = lines.toServerAndBack(slot);
     }
-    if (encoder != null && bandwidth > 0 && slot >= chains.length) {
+    if (encoder != null && bandwidth > 0 && slot >= firstWhole) {
       encoder.link(bandwidth);
     }
     return encoder;
@@ -654,9 +635,9 @@ public final class SimulatedRun implements AutoCloseable {
 
   /**
    * Whether the simulation cannot be saved and resumed. This is the case with faults, nodes, shared
-   * lines or processor time, without a server, with overlapped exchange, servers of regions or a
-   * user's mailbox (the workers may never be at rest), and with secure aggregation (which keeps
-   * secrets).
+   * lines or processor time, without a server, with overlapped exchange, servers of groups or a
+   * user's mailbox (the workers may never be at rest), and with masked pushes (whose keys are
+   * secret).
    */
   public boolean cannotResume() {
     return !faults.isEmpty()
@@ -733,8 +714,9 @@ public final class SimulatedRun implements AutoCloseable {
         trainer.close();
       }
     }
-    chains().forEach(SimulatedChain::close);
-    Arrays.fill(chains, null);
+    if (divided != null) {
+      divided.close();
+    }
     validator.close();
   }
 

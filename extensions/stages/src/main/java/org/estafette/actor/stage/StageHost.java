@@ -180,9 +180,9 @@ final class StageHost implements Host.Listener, StageThread.Listener {
 
   @Override
   public void fault(Fault fault) {
-    if (fault instanceof Fault.OfStage(_, Fault.Kill kill)) {
+    if (fault instanceof Fault.OfPart(_, _, Fault.Kill kill)) {
       failed(new Killed(kill.downtime()));
-    } else if (fault instanceof Fault.OfStage ofStage) {
+    } else if (fault instanceof Fault.OfPart ofStage) {
       thread.faults.begin(ofStage.fault());
     }
   }

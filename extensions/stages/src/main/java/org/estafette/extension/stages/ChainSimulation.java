@@ -26,13 +26,14 @@ import org.estafette.memory.Lease;
 import org.estafette.simulation.chain.DryStageWork;
 import org.estafette.simulation.chain.OperationTime;
 import org.estafette.simulation.chain.RehearsedTime;
+import org.estafette.simulation.chain.SimulatedStageFaults;
 import org.estafette.simulation.chain.VirtualChain;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.stages.parts.ChainMachines;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
 import org.estafette.training.feature.stages.parts.StageParts;
 import org.estafette.training.feature.stages.parts.StagesSection;
-import org.estafette.training.simulation.SimulatedChain;
+import org.estafette.training.simulation.DividedWorkers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * passes. A link is as slow as the worse of its two machines' lines, and the coordinator's line has
  * no limit.
  */
-final class ChainSimulation implements SimulatedChain {
+final class ChainSimulation implements DividedWorkers.Worker, AutoCloseable {
   /** A step of a whole model is a forward pass and a backward pass of twice its length. */
   private static final int PASSES = 3;
 
@@ -65,6 +66,7 @@ final class ChainSimulation implements SimulatedChain {
   ChainSimulation(
       ConfiguredStages stages,
       ChainMachines machines,
+      SimulatedStageFaults faults,
       int slot,
       int incarnation,
       @Nullable PushEncoder encoder,
@@ -88,6 +90,7 @@ final class ChainSimulation implements SimulatedChain {
                     seconds(stage, operation)
                         * jitter(CounterRandom.key(key, round, stage), operation),
             machines.links(plan),
+            faults,
             leases);
     this.trainer = stages.newTrainer(plan, 0, encoder, new VirtualChain(plan, this::stage));
   }
@@ -148,8 +151,8 @@ final class ChainSimulation implements SimulatedChain {
     return placed.seconds() * ChainMachines.stepTokens(config);
   }
 
-  @Override
-  public List<String> division() {
+  /** Who has which layers, in a line for each stage. */
+  List<String> division() {
     return IntStream.range(0, plan.size())
         .mapToObj(s ->
             String.format(
@@ -171,8 +174,8 @@ final class ChainSimulation implements SimulatedChain {
         + (Double.isFinite(bandwidth) ? " at " + Sizes.bytes((long) bandwidth) + "/s" : "");
   }
 
-  @Override
-  public @Nullable String busy() {
+  /** A line with each stage's busy share; null before the first round. */
+  @Nullable String busy() {
     return Double.isNaN(time.busyShare(0))
         ? null
         : IntStream.range(0, plan.size())

@@ -3,8 +3,8 @@ package org.estafette.extension.stages;
 import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
@@ -12,7 +12,6 @@ import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.feature.stages.Pipeline;
-import org.estafette.training.feature.stages.parts.ChainMachines;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
 import org.estafette.training.feature.stages.parts.StagesSection;
 import org.estafette.training.feed.Feed;
@@ -22,12 +21,11 @@ import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.plan.RunPlan;
 import org.estafette.training.run.RunExtension;
 import org.estafette.training.run.RunParts;
-import org.estafette.training.simulation.SimulatedChain;
-import org.jspecify.annotations.Nullable;
+import org.estafette.training.simulation.DividedWorkers;
 
 /** The parts of a run with stages: their layers, and their simulation. */
-@AutoService({RunExtension.class, SimulatedChain.Provider.class})
-public final class StageRuns implements RunExtension, SimulatedChain.Provider {
+@AutoService({RunExtension.class, DividedWorkers.Provider.class})
+public final class StageRuns implements RunExtension, DividedWorkers.Provider {
   @Override
   public Optional<Pipeline> pipeline(
       RunPlan plan,
@@ -39,23 +37,9 @@ public final class StageRuns implements RunExtension, SimulatedChain.Provider {
   }
 
   @Override
-  public SimulatedChain of(
-      RunParts parts,
-      @Nullable SimulatedChain former,
-      int slot,
-      int incarnation,
-      @Nullable PushEncoder encoder,
-      Supplier<Lease> leases) {
-    ConfiguredStages stages = ConfiguredStages.of(parts.stages());
-    ChainMachines machines =
-        former instanceof ChainSimulation last
-            ? last.survivors()
-            : ChainMachines.of(parts.config(), stages.costs(), slot);
-    return new ChainSimulation(stages, machines, slot, incarnation, encoder, leases);
-  }
-
-  @Override
-  public int chains(RunConfig config) {
+  public Optional<DividedWorkers> divide(
+      RunParts parts, Supplier<Lease> leases, Consumer<String> notes) {
+    RunConfig config = parts.config();
     int chains = StagesSection.of(config).simulated().chains();
     if (config.simulation().parameters() > 0 && chains > 0) {
       throw new ConfigException(
@@ -68,7 +52,9 @@ public final class StageRuns implements RunExtension, SimulatedChain.Provider {
               + " (expected only one of the two: a chain's machines have lines of their own; set"
               + " simulation.stages.bandwidths and simulation.bandwidth instead)");
     }
-    return chains;
+    return chains == 0
+        ? Optional.empty()
+        : Optional.of(new SimulatedChains(parts, chains, leases, notes));
   }
 
   /** It validates, and the stages make the trainers. */

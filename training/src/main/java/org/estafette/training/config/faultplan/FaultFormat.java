@@ -9,9 +9,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
+import org.estafette.fault.PartKind;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 
@@ -23,8 +26,9 @@ public final class FaultFormat {
   static final double LONGEST = 1e6;
 
   private static final String NEVER = "never";
-  private static final String STAGE = "stage";
-  private static final int LAST_STAGE = 1023;
+  private static final int LAST_PART = 1023;
+  private static final List<PartKind> PARTS =
+      Extensions.all(PartProvider.class).stream().map(PartProvider::kind).toList();
 
   private FaultFormat() {}
 
@@ -32,9 +36,9 @@ public final class FaultFormat {
   static Set<String> keys(FaultKind kind) {
     return Set.copyOf(
         switch (kind) {
-          case KILL -> List.of("who", STAGE, "downtime");
-          case FREEZE -> List.of("who", STAGE, "seconds");
-          case SLOW -> List.of("who", STAGE, "factor", "seconds");
+          case KILL -> withParts("who", "downtime");
+          case FREEZE -> withParts("who", "seconds");
+          case SLOW -> withParts("who", "factor", "seconds");
           case CUT -> List.of("from", "to", "both", "seconds");
           case PARTITION -> List.of("side", "seconds");
           case LOSE, DUPLICATE, CORRUPT -> List.of("probability", "seconds");
@@ -45,6 +49,10 @@ public final class FaultFormat {
           case KILL_DRIVER -> List.of("who");
           case SKEW_CLOCK -> List.of("who", "offset", "seconds");
         });
+  }
+
+  private static List<String> withParts(String... keys) {
+    return Stream.concat(Stream.of(keys), PARTS.stream().map(PartKind::name)).toList();
   }
 
   /**
@@ -66,13 +74,15 @@ public final class FaultFormat {
     known.addAll(keys(kind));
     FaultEntry s = new FaultEntry(path, section, known);
     List<Fault> faults = read(kind, s);
-    if (!s.has(STAGE)) {
+    PartKind part = PARTS.stream().filter(p -> s.has(p.name())).findFirst().orElse(null);
+    if (part == null) {
       return faults;
     }
     if (s.who("who").isServer()) {
-      throw s.invalid("who", "a worker, because the server has no stages");
+      throw s.invalid("who", "a worker, because the server has no " + part.name() + "s");
     }
-    return List.of(new Fault.OfStage((int) s.integer(STAGE, 0, LAST_STAGE), faults.getFirst()));
+    return List.of(
+        new Fault.OfPart(part, (int) s.integer(part.name(), 0, LAST_PART), faults.getFirst()));
   }
 
   private static List<Fault> read(FaultKind kind, FaultEntry s) {
@@ -142,9 +152,9 @@ public final class FaultFormat {
         m.put("who", f.who().toString());
         m.put("factor", f.factor());
       }
-      case Fault.OfStage f -> {
+      case Fault.OfPart f -> {
         m.putAll(values(f.fault()));
-        m.put(STAGE, f.stage());
+        m.put(f.kind().name(), f.index());
       }
       case Fault.Cut f -> {
         m.put("from", f.from().toString());
