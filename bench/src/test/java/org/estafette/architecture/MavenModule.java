@@ -90,6 +90,12 @@ enum MavenModule {
         .matches("org\\.estafette\\.algorithm\\.data\\.(Image|Augmentation|ChannelScale).*")) {
       return Optional.of(TABLES_IMAGES);
     }
+    // These two drive the decoder's passes, which its package keeps to itself.
+    if (type.getBaseComponentType()
+        .getName()
+        .matches("org\\.estafette\\.algorithm\\.model\\.(DecoderStages|StageModel).*")) {
+      return Optional.of(STAGES);
+    }
     Optional<MavenModule> listed =
         Stream.of(values()).filter(m -> m.holds(name)).reduce((_, later) -> later);
     if (listed.filter(MavenModule::isExtension).isPresent()) {

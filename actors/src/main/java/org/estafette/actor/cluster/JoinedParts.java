@@ -64,7 +64,8 @@ final class JoinedParts {
     Extensions.all(RunExtension.class).forEach(extension -> extension.checkNode(config));
 
     if (!plan.offer().modules() && hasProgram(run, plan)) {
-      // Before anything is fetched. As a stage, the node would never start its program.
+      // Before anything is fetched. With other work than workers, the node would never start its
+      // program.
       Planner.plan(config, Facts.of(Circumstance.PROGRAM));
       return new NodeWorkers(open(run, plan, source, ownDriver), false);
     }

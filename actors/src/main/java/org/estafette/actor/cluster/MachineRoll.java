@@ -127,7 +127,7 @@ final class MachineRoll {
    * Notes what the guests do.
    *
    * @param guests the ids that they have shown, by their keys
-   * @param hosts the keys of the run's stages and module servers
+   * @param hosts the keys of the run's hosts
    */
   synchronized void update(
       Map<String, String> guests, List<WorkerStatus> workers, List<String> hosts) {

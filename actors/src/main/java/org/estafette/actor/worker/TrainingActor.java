@@ -26,8 +26,8 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.train.ChainLostException;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.algorithm.train.TrainerLostException;
 import org.estafette.memory.Lease;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.machine.ProcessUsage;
@@ -371,8 +371,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     }
     String line = m.what().lines().findFirst().orElse(""); // The others see a single line.
     deregister(line, process == null ? null : endOf(process));
-    if (m.cause() instanceof ChainLostException) {
-      return Behaviors.stopped(); // Its parent forms the chain anew.
+    if (m.cause() instanceof TrainerLostException) {
+      return Behaviors.stopped(); // Its parent starts another.
     }
     if (awaitsScript && process != null) {
       throw process.withRetries(0);

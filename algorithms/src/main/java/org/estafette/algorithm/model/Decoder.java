@@ -38,6 +38,15 @@ public abstract class Decoder implements LanguageModel, HasCore, Generator.Batch
     DecoderPasses create(DecoderWeights weights, PassShape largest, SliceAllocator allocator);
   }
 
+  /** All that it takes to make the passes of some of a decoder's blocks. */
+  record Blueprint(
+      Device device,
+      DecoderConfig config,
+      Layout architecture,
+      TextLimits limits,
+      PassesFactory factory,
+      @Nullable Adaptation adaptation) {}
+
   /** A decoder whose parameters are all its weights. Allocates nothing on the device. */
   protected Decoder(Device device, DecoderConfig config, TextLimits limits, PassesFactory passes) {
     this(device, config, limits, passes, null);
@@ -78,17 +87,22 @@ public abstract class Decoder implements LanguageModel, HasCore, Generator.Batch
   }
 
   private DecoderPasses createPasses(SliceAllocator allocator) {
+    return createPasses(new LayerRange(0, config.layers()), fullShape, allocator);
+  }
+
+  private DecoderPasses createPasses(
+      LayerRange range, PassShape largest, SliceAllocator allocator) {
     DecoderWeights weights =
         new DecoderWeights(
             device,
             architecture,
-            new LayerRange(0, config.layers()),
+            range,
             layout,
             adaptation,
-            fullShape.rows(),
+            largest.rows(),
             limits.gradients(),
             allocator);
-    return factory.create(weights, fullShape, allocator);
+    return factory.create(weights, largest, allocator);
   }
 
   @Override
@@ -101,9 +115,21 @@ public abstract class Decoder implements LanguageModel, HasCore, Generator.Batch
     return Core.of(architecture, config.core(size).layout(), config::stacked);
   }
 
-  /** How this model can be divided into stages. The result outlives this model. */
-  public final DecoderStages stages() {
-    return new DecoderStages(device, config, architecture, limits, factory, adaptation);
+  /** What this decoder is made of, which outlives it. */
+  final Blueprint blueprint() {
+    return new Blueprint(device, config, architecture, limits, factory, adaptation);
+  }
+
+  /** The blocks, if each can be computed alone; 0 if the passes do not say where a block ends. */
+  public final int separableLayers() {
+    try {
+      DecoderPasses first =
+          createPasses(
+              new LayerRange(0, 1), new PassShape(config, 1, 1), SliceAllocator.unbounded());
+      return first.ends() == null ? 0 : config.layers();
+    } catch (IllegalArgumentException e) {
+      return 0;
+    }
   }
 
   @Override

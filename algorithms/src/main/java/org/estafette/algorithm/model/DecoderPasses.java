@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * the last block's attention no other row has any effect, so only these are <em>selected</em> for
  * the rest of the pass.
  *
- * <p>In a stage, the passes cover only a {@link #range} of the blocks. A stage has several of them,
- * one for each micro-batch in flight, so whatever a backward pass does not read from its forward
- * pass must be {@linkplain SliceAllocator#shared shared}.
+ * <p>The passes may cover only a {@link #range} of the blocks, and several of them may be between
+ * their two halves at once. So whatever a backward pass does not read from its forward pass must be
+ * {@linkplain SliceAllocator#shared shared}.
  */
 public abstract class DecoderPasses {
   /** Logits are computed in chunks of 64 MiB, or of the size of 16 R×C matrices if that is more. */
@@ -81,7 +81,7 @@ public abstract class DecoderPasses {
   private record Chunk(DeviceVector norm, DeviceVector targets, DeviceVector dNorm) {}
 
   /**
-   * Where a stage joins its neighbours. Both are R×C.
+   * Where a range of blocks joins its neighbours. Both are R×C.
    *
    * @param in the input of the range's first block
    * @param gradient of the residual stream: after the range when the backward pass begins, before

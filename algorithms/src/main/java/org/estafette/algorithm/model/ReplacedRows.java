@@ -96,7 +96,7 @@ final class ReplacedRows extends Linear {
     device.upload(IntStream.range(0, rows).toArray(), 0, rows, everyRow);
   }
 
-  /** Called for each use, since a stage changes its parameters between the halves of a pass. */
+  /** Called for each use, since the parameters may change between the halves of a pass. */
   private void subtract() {
     device.fill(padded, 0);
     device.subtract(differences, trained.values(), frozen);

@@ -9,8 +9,8 @@ package org.estafette.algorithm.train;
  *     parts of steps, a number of {@code StepNumbers}
  * @param scheduleStep position of the first local step in the learning-rate schedule
  * @param scheduleStride how far one local step advances the schedule
- * @param stage the phase, for rounds of several exchanges: what the server has sent, see {@link
- *     RoundStages}; otherwise 0
+ * @param phase for rounds of several exchanges: what the server has sent, see {@link RoundStages};
+ *     otherwise 0
  * @param share of a batch that each step takes, if the trainer can divide steps; usually 1. A step
  *     begins at the sample after the last one of the step before
  */
@@ -20,18 +20,13 @@ public record TrainOrder(
     long shardStep,
     double scheduleStep,
     double scheduleStride,
-    int stage,
+    int phase,
     double share) {
 
   /** A whole round, or the first exchange of one. */
   public TrainOrder(
       int steps, int shard, long shardStep, double scheduleStep, double scheduleStride) {
     this(steps, shard, shardStep, scheduleStep, scheduleStride, 0, 1);
-  }
-
-  /** The phase of its round, which is stored as {@link #stage}. */
-  public int phase() {
-    return stage;
   }
 
   /** The position of one of its steps in the learning-rate schedule, where the first is step 0. */
@@ -46,16 +41,16 @@ public record TrainOrder(
 
   /** The same work from that step of the shard on. */
   public TrainOrder from(long step) {
-    return new TrainOrder(steps, shard, step, scheduleStep, scheduleStride, stage, share);
+    return new TrainOrder(steps, shard, step, scheduleStep, scheduleStride, phase, share);
   }
 
   /** The same steps on that share of their batches. */
   public TrainOrder withShare(double other) {
-    return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, stage, other);
+    return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, phase, other);
   }
 
   /**
-   * @throws IllegalArgumentException if {@code steps} is below 1 or {@code stage} below 0
+   * @throws IllegalArgumentException if {@code steps} is below 1 or {@code phase} below 0
    */
   public TrainOrder {
     share = share > 0 && share < 1 ? share : 1; // Any other value stands for whole batches.
@@ -63,8 +58,8 @@ public record TrainOrder(
     if (steps < 1) {
       throw new IllegalArgumentException("steps=" + steps + " (expected >= 1)");
     }
-    if (stage < 0) {
-      throw new IllegalArgumentException("stage=" + stage + " (expected >= 0)");
+    if (phase < 0) {
+      throw new IllegalArgumentException("phase=" + phase + " (expected >= 0)");
     }
   }
 }

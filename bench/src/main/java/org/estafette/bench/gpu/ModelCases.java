@@ -238,7 +238,7 @@ final class ModelCases {
   /** The loss and both gradients of a model with two blocks. */
   private static void staged(Side s, BiFunction<Device, Integer, Model> make, Batch.Tokens batch) {
     try (Model model = make.apply(s.device, batch.size())) {
-      DecoderStages stages = FrozenModels.stages(model).orElseThrow();
+      DecoderStages stages = FrozenModels.decoder(model).map(DecoderStages::new).orElseThrow();
       try (StageModel first = stages.create(new LayerRange(0, 1), batch.size(), 2);
           StageModel last = stages.create(new LayerRange(1, 2), batch.size(), 1)) {
         DeviceVector x = s.of(new Numbers(1).normal(first.layout().length(), 0.02));

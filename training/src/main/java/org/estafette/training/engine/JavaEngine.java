@@ -109,7 +109,6 @@ public class JavaEngine implements Engine {
     return newDeviceTrainer(index, encoder);
   }
 
-  /** In a run with stages, this engine only validates. */
   @Override
   public final boolean divides() {
     return acceptsSmallerBatches && setup.allowsParts();

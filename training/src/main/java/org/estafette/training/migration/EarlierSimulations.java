@@ -20,7 +20,15 @@ public final class EarlierSimulations {
       steps.remove(DERIVED);
     }
     state.at("/schedule/workers").forEach(worker -> ((ObjectNode) worker).remove(DERIVED));
+    state.findParents("shardStep").forEach(order -> upgradeOrder((ObjectNode) order));
     state.findParents("codecs").forEach(pull -> upgradePull((ObjectNode) pull));
+  }
+
+  /** An order called the phase of its round a stage. */
+  private static void upgradeOrder(ObjectNode order) {
+    if (order.has("stage")) {
+      order.set("phase", order.remove("stage"));
+    }
   }
 
   /** A pull that was on its way listed all that its worker offered among the names of codecs. */

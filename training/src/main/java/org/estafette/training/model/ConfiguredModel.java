@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.model.DecoderStages;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
@@ -201,11 +200,9 @@ public final class ConfiguredModel implements AutoCloseable {
     };
   }
 
-  /** How it is divided into stages, for sequences of at most that length; only to look at. */
-  public DecoderStages divided(int length, boolean recompute) {
-    try (Model shapes = create(device, limits(keys, length, recompute), Weights.INSPECTED)) {
-      return FrozenModels.stages(shapes).orElseThrow();
-    }
+  /** The model for sequences of at most that length, only to look at. The caller closes it. */
+  public Model shapes(int length, boolean recompute) {
+    return create(device, limits(keys, length, recompute), Weights.INSPECTED);
   }
 
   /** What it is made of. */

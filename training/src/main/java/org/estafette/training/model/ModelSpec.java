@@ -3,10 +3,8 @@ package org.estafette.training.model;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.algorithm.model.Decoder;
-import org.estafette.algorithm.model.DecoderStages;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.LanguageModel;
-import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModularModel;
 import org.estafette.algorithm.model.lora.FrozenModels;
@@ -61,21 +59,11 @@ public record ModelSpec(
         Optional.empty(),
         shapes instanceof LanguageModel text ? text.vocabulary() : 0,
         shapes instanceof Decoder,
-        FrozenModels.stages(shapes).map(ModelSpec::divisibleLayers).orElse(0),
+        FrozenModels.decoder(shapes).map(Decoder::separableLayers).orElse(0),
         shapes instanceof Gpt,
         shapes instanceof ModularModel,
         transformersConfig,
         Optional.empty());
-  }
-
-  /** A user's own decoder need not say where its blocks end. */
-  private static int divisibleLayers(DecoderStages model) {
-    try {
-      model.parameters(new LayerRange(0, 1));
-      return model.layers();
-    } catch (IllegalArgumentException e) {
-      return 0;
-    }
   }
 
   ModelSpec with(LoraLayout trained) {

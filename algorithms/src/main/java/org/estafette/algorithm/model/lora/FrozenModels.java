@@ -3,7 +3,6 @@ package org.estafette.algorithm.model.lora;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.model.Decoder;
-import org.estafette.algorithm.model.DecoderStages;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
@@ -21,11 +20,6 @@ public final class FrozenModels {
   public static LoraModel adapted(
       Device device, LanguageModel base, LoraLayout layout, FrozenBase weights) {
     return new LoraModel(device, base, layout, weights, false);
-  }
-
-  /** How a model, with or without adapters, can be divided; empty unless it is a decoder. */
-  public static Optional<DecoderStages> stages(Model model) {
-    return decoder(model).map(Decoder::stages);
   }
 
   /**

@@ -28,7 +28,7 @@ import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.stage.chain.ChainPlan;
 import org.estafette.algorithm.stage.chain.LayerPlacement;
-import org.estafette.algorithm.train.ChainLostException;
+import org.estafette.algorithm.train.TrainerLostException;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.stages.parts.Boundaries;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
@@ -439,7 +439,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
   /** Ends a chain without its round. */
   private void lose(RunningChain chain, String why) {
     chain.link.lose(why);
-    end(chain, new WorkerMessage.TrainingFailed(why, new ChainLostException(why)));
+    end(chain, new WorkerMessage.TrainingFailed(why, new TrainerLostException(why)));
   }
 
   /** Ends a chain after its round. */

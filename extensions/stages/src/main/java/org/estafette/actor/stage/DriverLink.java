@@ -6,7 +6,7 @@ import java.util.concurrent.CancellationException;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.stage.chain.ChainLink;
-import org.estafette.algorithm.train.ChainLostException;
+import org.estafette.algorithm.train.TrainerLostException;
 import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ final class DriverLink implements ChainLink {
     try {
       while (waiting.isEmpty()) {
         if (lost != null) {
-          throw new ChainLostException(lost);
+          throw new TrainerLostException(lost);
         }
         Cancellation.check();
         wait(POLL_MILLIS);

@@ -19,7 +19,11 @@ import org.estafette.training.config.section.LocalStepsSection;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.feature.stages.parts.StagesSection;
 
-/** What tuning chooses for a run with stages. */
+/**
+ * What tuning chooses for a run with stages. A lone chain gets rounds of at least 8 steps, because
+ * it fills and drains once a round. With stashed weights, NAdam replaces AdamW, and a late gradient
+ * acts like more momentum. Muon stays, because it learns much faster than either.
+ */
 @AutoService(RuleProvider.class)
 public final class StageRules implements RuleProvider {
   private static final String COUNT = "local-steps.count";

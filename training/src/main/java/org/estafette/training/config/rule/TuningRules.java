@@ -30,10 +30,7 @@ import org.estafette.training.config.section.ScheduleSection;
  * What tuning chooses: Muon, few local steps, pushes that weigh by speed, and compression where the
  * link is slow. The first rule that applies to an open key fills it, and later rules see its value.
  *
- * <p>A lone chain of stages gets rounds of at least 8 steps, because it fills and drains once a
- * round. With stashed weights, NAdam replaces AdamW, and a late gradient acts like more momentum.
- * Muon stays, because it learns much faster than either. Regions that seldom meet end at a higher
- * loss, so each exchanges about 64 times in a run.
+ * <p>Regions that seldom meet end at a higher loss, so each exchanges about 64 times in a run.
  */
 public final class TuningRules {
 

@@ -12,7 +12,7 @@ public interface ChainLink extends PacketSender, AutoCloseable {
    * Waits for the next packet from any stage. While it waits, it should call {@link
    * Cancellation#check} now and then.
    *
-   * @throws ChainLostException if a stage is lost or has failed
+   * @throws TrainerLostException if a stage is lost or has failed
    */
   Received receive();
 

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Trains with a chain of stages, as one worker. This is the chain's <em>driver</em>: it reads the
  * data, sends each stage its slice of the parameters and the tokens of each batch, and gathers the
  * slices into Δ. Every method that needs the stages waits for them, and throws {@link
- * ChainLostException} if one is lost.
+ * TrainerLostException} if one is lost.
  *
  * <p>It holds the round's start, {@linkplain #loadShared shared} if possible, and with overlap one
  * more vector. The shift of an overlapped round reaches the stages only when the next one starts.

@@ -5,7 +5,7 @@ import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Packet;
-import org.estafette.algorithm.train.ChainLostException;
+import org.estafette.algorithm.train.TrainerLostException;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +63,7 @@ final class RemoteStages {
     }
   }
 
-  ChainLostException unexpected(Answer answer) {
+  TrainerLostException unexpected(Answer answer) {
     return broken(
         answer.stage(),
         "a message "
@@ -71,8 +71,8 @@ final class RemoteStages {
             + " (expected none of that kind now)");
   }
 
-  private ChainLostException broken(int stage, @Nullable String what) {
-    return new ChainLostException(
+  private TrainerLostException broken(int stage, @Nullable String what) {
+    return new TrainerLostException(
         "stage " + stage + " (" + plan.stages().get(stage).layers() + ") sent " + what);
   }
 

@@ -166,7 +166,7 @@ final class ChainFixture implements Dataset, AutoCloseable {
     ShuffledLink link = new ShuffledLink(seed);
     links.add(link);
     try (Model whole = model()) {
-      DecoderStages parts = FrozenModels.stages(whole).orElseThrow();
+      DecoderStages parts = FrozenModels.decoder(whole).map(DecoderStages::new).orElseThrow();
       List<Layout> layouts = new ArrayList<>();
       for (int s = 0; s < stages; s++) {
         StageNeeds least = StageNeeds.of(schedule, plan.position(s));

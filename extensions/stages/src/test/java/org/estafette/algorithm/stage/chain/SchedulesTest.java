@@ -24,12 +24,12 @@ import org.estafette.algorithm.stage.Ouroboros;
 import org.estafette.algorithm.stage.Pass;
 import org.estafette.algorithm.stage.Schedule;
 import org.estafette.algorithm.stage.Stash;
-import org.estafette.algorithm.train.ChainLostException;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.PortableOptimizer;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.algorithm.train.TrainerLostException;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
@@ -131,7 +131,7 @@ class SchedulesTest {
     for (int packets = 0; packets < 60; packets += 7) {
       link.lostAfter = packets;
       assertThatThrownBy(() -> chain.train(order(8, 0), NEVER))
-          .isInstanceOf(ChainLostException.class);
+          .isInstanceOf(TrainerLostException.class);
 
       chain.load(run.start());
 
@@ -140,7 +140,7 @@ class SchedulesTest {
     }
     link.lostAfter = 30;
     assertThatThrownBy(() -> chain.train(order(8, 0), NEVER))
-        .isInstanceOf(ChainLostException.class);
+        .isInstanceOf(TrainerLostException.class);
     assertThat(link.leases).isPositive();
   }
 
@@ -175,7 +175,7 @@ class SchedulesTest {
     LocalTrainer chain = run.chain(4, new Ouroboros());
     Float32Vector x = run.start();
     try (Model model = run.model()) {
-      DecoderStages parts = FrozenModels.stages(model).orElseThrow();
+      DecoderStages parts = FrozenModels.decoder(model).map(DecoderStages::new).orElseThrow();
       List<Float32Vector> gradients = new ArrayList<>();
       Batch batch = run.newBatch(run.batch);
       for (int t = 0; t < steps + 3; t++) {

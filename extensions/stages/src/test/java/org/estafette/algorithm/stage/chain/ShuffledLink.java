@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.stage.Schedule;
-import org.estafette.algorithm.train.ChainLostException;
+import org.estafette.algorithm.train.TrainerLostException;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
@@ -134,7 +134,7 @@ final class ShuffledLink implements ChainLink {
         boolean _ = advance(random.nextInt(stages.size()));
       } else {
         if (lostAfter-- == 0) {
-          throw new ChainLostException("a stage is lost");
+          throw new TrainerLostException("a stage is lost");
         }
         Route route = full.get(random.nextInt(full.size()));
         Packet packet = queue(route).remove();

@@ -107,7 +107,8 @@ final class DividedModel {
         adapters == null || base == null
             ? plain
             : FrozenModels.adapted(device, (LanguageModel) plain, adapters, base)) {
-      return FrozenModels.stages(model)
+      return FrozenModels.decoder(model)
+          .map(DecoderStages::new)
           .orElseThrow(() -> new ConfigException("this node's model cannot be divided"));
     }
   }

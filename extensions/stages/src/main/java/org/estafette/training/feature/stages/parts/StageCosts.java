@@ -9,7 +9,9 @@ import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.model.DecoderStages;
 import org.estafette.algorithm.model.LayerRange;
+import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.StageModel;
+import org.estafette.algorithm.model.lora.FrozenModels;
 import org.estafette.algorithm.stage.Schedule;
 import org.estafette.algorithm.stage.chain.DeviceStageWork;
 import org.estafette.algorithm.stage.chain.EightBits;
@@ -77,7 +79,11 @@ final class StageCosts implements LayerCosts {
   private DecoderStages divided(int length, boolean recompute) {
     return shapes.computeIfAbsent(
         new Shape(length, config.model().recompute().orElse(recompute)),
-        shape -> model.divided(length, shape.recompute()));
+        shape -> {
+          try (Model probe = model.shapes(length, shape.recompute())) {
+            return FrozenModels.decoder(probe).map(DecoderStages::new).orElseThrow();
+          }
+        });
   }
 
   /** The output layer computes only the tokens that enter the loss. */

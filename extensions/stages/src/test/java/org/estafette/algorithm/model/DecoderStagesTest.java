@@ -207,7 +207,7 @@ class DecoderStagesTest {
   }
 
   private DecoderStages stages(Case c, boolean recompute, Layout tensors) {
-    return FrozenModels.stages(model(c, recompute, tensors)).orElseThrow();
+    return FrozenModels.decoder(model(c, recompute, tensors)).map(DecoderStages::new).orElseThrow();
   }
 
   private DecoderStages withoutWeights(Case c, boolean recompute) {
@@ -220,7 +220,13 @@ class DecoderStagesTest {
   }
 
   private static Batch.Tokens text() {
-    return GradientCheck.tokens(new Random(7), SEQUENCES, LENGTH, VOCABULARY);
+    Random random = new Random(7);
+    Batch.Tokens batch = Batch.Tokens.of(SEQUENCES, LENGTH);
+    for (int i = 0; i < SEQUENCES * LENGTH; i++) {
+      batch.inputs()[i] = random.nextInt(VOCABULARY);
+      batch.targets()[i] = random.nextInt(VOCABULARY);
+    }
+    return batch;
   }
 
   /** Two chats in a sequence, which begin alike; the third sequence has no marks. */

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Divides a decoder into stages. Nothing here reads a weight or allocates on the device, so a
  * frozen base only needs the tensors of the stages that will compute.
+ *
+ * <p>This class and {@link StageModel} share the decoder's package, because they drive its passes,
+ * which are not public.
  */
 public final class DecoderStages {
   private final Device device;
@@ -28,20 +31,16 @@ public final class DecoderStages {
   /** Kept, because placing layers asks about many ranges. */
   private final Map<Integer, Set<String>> namesByLayer = new ConcurrentHashMap<>();
 
-  DecoderStages(
-      Device device,
-      DecoderConfig config,
-      Layout architecture,
-      TextLimits limits,
-      Decoder.PassesFactory factory,
-      @Nullable Adaptation adaptation) {
-    this.device = device;
-    this.config = config;
-    this.architecture = architecture;
-    this.parameters = adaptation == null ? architecture : adaptation.parameters();
-    this.limits = limits;
-    this.factory = factory;
-    this.adaptation = adaptation;
+  /** The result outlives the decoder. */
+  public DecoderStages(Decoder decoder) {
+    Decoder.Blueprint whole = decoder.blueprint();
+    this.device = whole.device();
+    this.config = whole.config();
+    this.architecture = whole.architecture();
+    this.limits = whole.limits();
+    this.factory = whole.factory();
+    this.adaptation = whole.adaptation();
+    this.parameters = decoder.layout();
   }
 
   /** The number of blocks. */
