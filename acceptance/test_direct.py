@@ -107,6 +107,47 @@ def test_the_model_has_every_batch_after_a_leave_a_kill_and_an_interrupt(
     assert marking.lacking(load_file(run.model() / "model.safetensors")["marks"]) == []
 
 
+@pytest.mark.parametrize("strategy", ["gossip", "relay"])
+def test_the_mean_of_peers_has_every_batch_after_a_leave_a_kill_and_an_interrupt(
+    network: Network, strategy: str
+) -> None:
+    """Peers send whole models, so their line is faster."""
+    link = Link(megabits=500, round_trip_ms=0)
+    desktop, *others = (network.add(name, link=link) for name in ("desktop", *"abc"))
+    run = RunFolder(desktop.folder / "run")
+    script = ["--workers", 1, "--", sys.executable, marking.__file__]
+    keys = settings({"strategy": strategy, "workers.await-nodes": 4})
+    train = desktop.start("train", "--invite", "--members", "--out", run.path, *keys, *script)
+    stays, leaves, dies = (machine.start(*join_line(train), *script) for machine in others)
+
+    until_pushed(leaves, run, 3)
+    leaves.process.terminate()
+    until_pushed(dies, run, 2, len(run.metrics()))
+    others[2].signal(signal.SIGKILL)
+    until_pushed(stays, run, 3, len(run.metrics()))
+    train.signal(signal.SIGINT)
+    train.wait(INTERRUPTED)
+    two = settings({"workers.await-nodes": 2})
+    desktop.start("train", "--resume", run.path, *two, *script).wait(timeout=400)
+
+    assert marking.lacking(load_file(run.model() / "model.safetensors")["marks"]) == []
+
+
+def test_the_mean_of_peers_has_the_last_round_of_a_script_that_ends_early(network: Network) -> None:
+    """With overlap, scripts have equal shares, and a last round travels after it has counted."""
+    desktop = network.add("desktop")
+    run = RunFolder(desktop.folder / "run")
+    keys = settings({
+        "strategy": "gossip", "gossip.overlap": True, "local-steps.schedule": "fixed",
+        "local-steps.count": 23,  # One script has 93 batches, and so a round more than the others.
+    })
+    script = ["--workers", 3, "--", sys.executable, marking.__file__]
+    desktop.start("train", "--out", run.path, *keys, *script).wait(timeout=400)
+
+    assert marking.lacking(load_file(run.model() / "model.safetensors")["marks"]) == []
+    assert "data-left-out" not in str(run.summary())
+
+
 def drop(machine: Machine, *rules: str) -> None:
     """The machine ignores the packets that match."""
     chain = "type filter hook prerouting priority -500;" + "".join(f" {r} drop;" for r in rules)

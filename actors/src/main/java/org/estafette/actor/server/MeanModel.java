@@ -292,10 +292,12 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
-  public boolean settle(List<PeerId> going) {
-    if (driver.hasHolderBesides(going)) {
-      return true;
-    }
+  public List<PeerId> settle(List<PeerId> going) {
+    return driver.dispensable(going).orElseGet(() -> saveInMean() ? going : List.of());
+  }
+
+  /** Returns whether the mean has all rounds, and asks for a new one if not. */
+  private boolean saveInMean() {
     gatherer.dropUnlessImmediate();
     outdated |= answered && driver.inMean().rounds() != monitor.now().version();
     if (outdated && !gatherer.isPending()) {

@@ -35,11 +35,11 @@ public interface ModelStates {
   Lease hold(FlatVector vector);
 
   /**
-   * Brings {@link #last} up to date if these workers are the last that hold the model; false until
-   * that is done. They take no more steps.
+   * Those of these workers that may go, since their steps are safe. They take no more steps. If
+   * they are the last that train the model, {@link #last} is brought up to date first.
    */
-  default boolean settle(List<PeerId> going) {
-    return true;
+  default List<PeerId> settle(List<PeerId> going) {
+    return going;
   }
 
   /** The final model, or the settled one; null if there is none. */

@@ -278,9 +278,9 @@ final class PeerDriver {
     return ledger.inMean();
   }
 
-  /** Whether a worker still has the model once these have gone. */
-  boolean hasHolderBesides(List<PeerId> going) {
-    return ledger.hasHolderBesides(going);
+  /** See {@link PeerLedger#dispensable}. */
+  Optional<List<PeerId>> dispensable(List<PeerId> going) {
+    return ledger.dispensable(going);
   }
 
   /** See {@link PeerLedger#allGo}. */

@@ -295,10 +295,10 @@ final class ScriptEndings {
       return;
     }
     List<RegisteredWorker> outOfData = waiting.idle().stream().filter(workers::trains).toList();
-    // Without a server, the last workers to go hold the only copies of the model.
-    if (!outOfData.isEmpty()
-        && model.settle(outOfData.stream().map(RegisteredWorker::id).toList())) {
-      outOfData.forEach(excuse);
+    if (!outOfData.isEmpty()) {
+      // Without a server, a worker may hold the only copy of its last steps.
+      List<PeerId> safe = model.settle(outOfData.stream().map(RegisteredWorker::id).toList());
+      outOfData.stream().filter(worker -> safe.contains(worker.id())).forEach(excuse);
     }
     if (!workers.all().isEmpty() || !waiting.allIdle()) {
       if (!workers.all().isEmpty()) {

@@ -179,10 +179,21 @@ final class ModelHolders {
 
   /** Whether the other workers who stay have all counted rounds that this one has. */
   boolean passedOn(PeerId worker) {
+    return passedOn(worker, List.of());
+  }
+
+  /** The same if these workers go too. */
+  boolean passedOn(PeerId worker, List<PeerId> going) {
     Holder holder = holders.get(worker);
     return holder == null
-        || lackedBy(those(h -> h != holder && h.stay == Stay.STAYS)).stream()
+        || lackedBy(those(h -> h != holder && h.stay == Stay.STAYS && !going.contains(h.id)))
+            .stream()
             .noneMatch(round -> round.by == holder || round.isIn(holder.heard()));
+  }
+
+  /** Whether a holder is neither leaving nor one of these. */
+  boolean anyStaysBesides(List<PeerId> going) {
+    return !going.containsAll(ids(h -> h.stay == Stay.STAYS));
   }
 
   void remove(PeerId worker) {

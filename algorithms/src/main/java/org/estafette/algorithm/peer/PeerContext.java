@@ -67,6 +67,11 @@ final class PeerContext {
     effects = ofEvent;
   }
 
+  /** Effects are valid only during their event. */
+  void afterEvent() {
+    effects = null;
+  }
+
   Effects effects() {
     return Objects.requireNonNull(effects);
   }

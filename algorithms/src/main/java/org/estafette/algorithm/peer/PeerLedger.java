@@ -81,6 +81,9 @@ public final class PeerLedger {
   /** Whether a mean was taken since the last worker said that it is leaving. */
   private boolean secured;
 
+  /** Whether the latest round has given up waiting for a message. */
+  private boolean timedOut;
+
   /** See {@link #allGo()}. */
   private boolean allGo;
 
@@ -117,6 +120,7 @@ public final class PeerLedger {
     tokens = inMean.tokens();
     meanwhile = null;
     allGo = false;
+    timedOut = false;
     members.clear();
     holders.clear();
     lost.clear();
@@ -164,8 +168,23 @@ public final class PeerLedger {
   }
 
   /** The same once these workers have gone. */
-  public boolean hasHolderBesides(List<PeerId> going) {
+  boolean hasHolderBesides(List<PeerId> going) {
     return !going.containsAll(holders.all());
+  }
+
+  /**
+   * Which of these workers, who are out of data, can go without the loss of a round. Empty if
+   * nobody else trains on, so that only a mean can save their rounds.
+   */
+  public Optional<List<PeerId>> dispensable(List<PeerId> going) {
+    if (!holders.anyStaysBesides(going)) {
+      return Optional.empty();
+    }
+    // Assigned samples are assigned again, and neighbours must not time out in every round.
+    return Optional.of(
+        ahead.isPresent() || timedOut
+            ? going
+            : going.stream().filter(worker -> holders.passedOn(worker, going)).toList());
   }
 
   /**
@@ -180,6 +199,7 @@ public final class PeerLedger {
       return false;
     }
     holders.averaged(round, receipt);
+    timedOut = receipt.timedOut();
     aheadOfMean.add(worker);
     Samples samples = assigned.samples(coordinator.batch());
     boolean sound = receipt.fault() == null;

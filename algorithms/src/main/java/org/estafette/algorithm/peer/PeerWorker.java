@@ -110,6 +110,7 @@ public final class PeerWorker implements Peer {
       case Event.Rejected e ->
           effects.decided(new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
     }
+    context.afterEvent();
   }
 
   private void started(View view) {

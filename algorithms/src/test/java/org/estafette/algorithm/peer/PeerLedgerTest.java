@@ -112,6 +112,51 @@ final class PeerLedgerTest implements PeerLedger.Workers {
     assertThat(told).containsExactly("back to 4 []");
   }
 
+  /** The ledger of scripts that each go through their own share of the batches. */
+  private PeerLedger withoutAssignments() {
+    PeerLedger own =
+        new PeerLedger(
+            new RunCoordinator(BatchSize.INDIVISIBLE, 8, null),
+            PeerProgress.NONE,
+            PeerPlan.of(1, 2, 100),
+            PeerLedger.HandOver.TO_NEIGHBOUR,
+            this);
+    own.joined(List.of(member(own, A, false), member(own, B, false)), _ -> true, 0);
+    return own;
+  }
+
+  private static void reportOwn(
+      PeerLedger to, PeerId worker, long round, Map<Integer, Long> averaged, boolean timedOut) {
+    to.finished(
+        new Decision.Mixed(worker, new RoundReport(2, 20, 1, 1, 0), round, 0, 0, 1, 0, 1),
+        new RoundReceipt(0, round, round, averaged, new byte[0], null, 1, timedOut),
+        round);
+  }
+
+  @Test
+  void aWorkerThatIsOutOfDataShouldStayUntilANeighbourHasItsLastRound() {
+    PeerLedger own = withoutAssignments();
+    reportOwn(own, A, 1, Map.of(B.slot(), 1L), false);
+    reportOwn(own, B, 1, Map.of(A.slot(), 1L), false);
+    assertThat(own.dispensable(List.of(A))).contains(List.of());
+    assertThat(own.dispensable(List.of(A, B))).as("only a mean can save them").isEmpty();
+
+    reportOwn(own, B, 2, Map.of(A.slot(), 2L), false);
+
+    assertThat(own.dispensable(List.of(A))).contains(List.of(A));
+    own.left(A, true, 3);
+    assertThat(told).isEmpty();
+  }
+
+  @Test
+  void aWorkerThatIsOutOfDataShouldGoIfItsLastMessageIsLost() {
+    PeerLedger own = withoutAssignments();
+    reportOwn(own, A, 1, Map.of(), false);
+    reportOwn(own, B, 1, Map.of(), true);
+
+    assertThat(own.dispensable(List.of(A))).contains(List.of(A));
+  }
+
   @Test
   void aMeanShouldNotCountRoundsThatEndedAfterTheirWorkerAnswered() {
     start(true);

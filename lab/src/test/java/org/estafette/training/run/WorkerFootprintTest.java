@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
-import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.peer.CoordinatedPeer;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.memory.FlatVector;
@@ -132,7 +131,6 @@ class WorkerFootprintTest {
                   o ->
                       o instanceof Lease
                           || o instanceof FlatVector[]
-                          || o instanceof Effects
                           || o instanceof CoordinatedPeer.Reports))
           .isBetween(expected - spare, expected);
     }

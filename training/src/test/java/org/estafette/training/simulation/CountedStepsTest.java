@@ -223,8 +223,10 @@ final class CountedStepsTest {
             .as("the steps that it has more often than they were trained")
             .isEmpty();
         // Members that a mailbox holds past their round miss the turns of their fragments.
-        if (trouble == Trouble.NONE && road != Road.DIRECT_WITH_MAILBOX) {
-          assertThat(IntStream.of(trained).sum()).as("the steps trained").isLessThan(STEPS * 5 / 4);
+        if (trouble == Trouble.NONE) {
+          assertThat(IntStream.of(trained).sum())
+              .as("the steps trained")
+              .isLessThan(road == Road.DIRECT_WITH_MAILBOX ? STEPS * 3 / 2 : STEPS * 5 / 4);
         }
       }
     }
