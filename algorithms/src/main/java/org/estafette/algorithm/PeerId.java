@@ -14,34 +14,42 @@ public record PeerId(int slot) implements Comparable<PeerId> {
   /** The owner of the global model. */
   public static final PeerId SERVER = new PeerId(-1);
 
-  /** The most regions that a run can have. */
-  public static final int MAX_REGIONS = 1000;
+  /** The most subservers that a run can have. */
+  public static final int MAX_SUBSERVERS = 1000;
 
-  /** The servers of regions are workers of the main server, in slots that no other one reaches. */
-  private static final int FIRST_REGION = 1 << 28;
+  /** No other worker reaches the slots of subservers. */
+  private static final int FIRST_SUBSERVER = 1 << 28;
 
-  /** The server of a region of a real run, counted from 0. */
-  public static PeerId region(int region) {
-    if (region < 0 || region >= MAX_REGIONS) {
+  /**
+   * A subserver of a real run, counted from 0. It serves some workers, and passes their steps on as
+   * a worker of the main server.
+   */
+  public static PeerId subserver(int number) {
+    if (number < 0 || number >= MAX_SUBSERVERS) {
       throw new IllegalArgumentException(
-          "region=" + region + " (expected 0 … " + (MAX_REGIONS - 1) + ")");
+          "subserver=" + number + " (expected 0 … " + (MAX_SUBSERVERS - 1) + ")");
     }
-    return new PeerId(FIRST_REGION + region);
+    return new PeerId(FIRST_SUBSERVER + number);
   }
 
-  /** The number of the region whose server this is, if it {@link #isRegion}. */
-  public int region() {
-    return slot - FIRST_REGION;
+  /** Its number among the subservers, if it {@link #isSubserver}. */
+  public int subserver() {
+    return slot - FIRST_SUBSERVER;
   }
 
-  /** Whether this is the server of a region. */
+  /** Whether this is a {@linkplain #subserver(int) subserver}. */
+  public boolean isSubserver() {
+    return slot >= FIRST_SUBSERVER && slot < FIRST_SUBSERVER + MAX_SUBSERVERS;
+  }
+
+  /** Whether a name, as written by {@link #toString}, is that of a subserver. */
+  public static boolean isSubserver(String name) {
+    return name.startsWith(SubserverNames.PREFIX);
+  }
+
+  /** The same as {@link #isSubserver()}. */
   public boolean isRegion() {
-    return slot >= FIRST_REGION && slot < FIRST_REGION + MAX_REGIONS;
-  }
-
-  /** Whether a name, as written by {@link #toString}, is that of a region's server. */
-  public static boolean isRegion(String name) {
-    return name.startsWith("region-");
+    return isSubserver();
   }
 
   /** The worker in that slot. */
@@ -57,8 +65,11 @@ public record PeerId(int slot) implements Comparable<PeerId> {
     if (name.equals("server")) {
       return Optional.of(SERVER);
     }
-    if (name.matches("region-(0|[1-9][0-9]{0,2})")) {
-      return Optional.of(region(Integer.parseInt(name.substring("region-".length()))));
+    if (isSubserver(name)) {
+      String number = name.substring(SubserverNames.PREFIX.length());
+      return number.matches("0|[1-9][0-9]{0,2}")
+          ? Optional.of(subserver(Integer.parseInt(number)))
+          : Optional.empty();
     }
     return name.matches("worker-(0|[1-9][0-9]{0,8})")
         ? Optional.of(worker(Integer.parseInt(name.substring("worker-".length()))))
@@ -77,6 +88,8 @@ public record PeerId(int slot) implements Comparable<PeerId> {
 
   @Override
   public String toString() {
-    return isServer() ? "server" : isRegion() ? "region-" + region() : "worker-" + slot;
+    return isServer()
+        ? "server"
+        : isSubserver() ? SubserverNames.PREFIX + subserver() : "worker-" + slot;
   }
 }

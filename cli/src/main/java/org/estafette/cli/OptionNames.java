@@ -7,9 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.train.HyperparameterOptions;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.key.Extensions;
+import org.estafette.training.feed.DataExtension;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -42,7 +46,6 @@ final class OptionNames {
           entry("--memory", "compute.memory"),
           entry("--port", "cluster.port"),
           entry("--rank", HyperparameterOptions.RANK),
-          entry("--region", "regions.join"),
           entry("--reward", "rewards.scores"),
           entry("--reward-weights", "rewards.weights"),
           entry("--score", "evaluation.score"),
@@ -65,10 +68,12 @@ final class OptionNames {
                 .map(pair -> ConfigReader.shortName(pair.split("=", 2)[0].strip()))
                 .toList();
     // Nobody types the kind of data that --data implies.
-    String text =
-        keys.contains("data.kind")
-            ? message
-            : message.replaceFirst("^estafette\\.data\\.kind = (text|table): ", "");
+    String implied =
+        Stream.concat(
+                Stream.of("text"),
+                Extensions.all(DataExtension.class).stream().map(DataExtension::kind))
+            .collect(Collectors.joining("|", "^estafette\\.data\\.kind = (", "): "));
+    String text = keys.contains("data.kind") ? message : message.replaceFirst(implied, "");
     Map<String, String> keyOfOption = new HashMap<>(KEYS);
     ProvidedOptions.of(typed.commandSpec())
         .forEach(provider -> keyOfOption.putAll(provider.keys()));

@@ -63,7 +63,8 @@ final class JoinedParts {
     RunConfig config = config(run, plan, plan.notices());
     Extensions.all(RunExtension.class).forEach(extension -> extension.checkNode(config));
 
-    if (!plan.offer().modules() && hasProgram(run, plan)) {
+    String duty = plan.offer().duty();
+    if (duty == null && hasProgram(run, plan)) {
       // Before anything is fetched. With other work than workers, the node would never start its
       // program.
       Planner.plan(config, Facts.of(Circumstance.PROGRAM));
@@ -75,8 +76,8 @@ final class JoinedParts {
     if (needed.isPresent()) {
       return needed.get();
     }
-    if (plan.offer().modules()) {
-      throw Extensions.missing("--modules");
+    if (duty != null) {
+      throw Extensions.missing(duty);
     }
     try {
       return new NodeWorkers(open(run, plan, source, ownDriver), run.nodesValidate());

@@ -79,7 +79,8 @@ public final class WorkerRole extends Role {
      * @param firstIndex index of its first worker in the configuration
      * @param processes the training processes for a run number; null if this JVM trains
      * @param listener follows the progress of its workers
-     * @param modules whether it is a module server, and has no workers
+     * @param duty the option with which it offers an extension something in place of workers; null
+     *     if it has workers
      */
     public record Offer(
         String key,
@@ -87,7 +88,7 @@ public final class WorkerRole extends Role {
         int firstIndex,
         LongFunction<@Nullable Processes> processes,
         WorkerListener listener,
-        boolean modules) {}
+        @Nullable String duty) {}
 
     /** For workers that train in this JVM, that nobody follows, and that have not joined yet. */
     public Plan(
@@ -101,7 +102,7 @@ public final class WorkerRole extends Role {
         Consumer<Notice> notices) {
       this(
           new Access(join, host, port, RouteRequest.DEFAULT),
-          new Offer(key, workers, firstIndex, run -> null, WorkerListener.NONE, false),
+          new Offer(key, workers, firstIndex, run -> null, WorkerListener.NONE, null),
           overrides,
           notices,
           JoinedRun.once());
@@ -145,16 +146,11 @@ public final class WorkerRole extends Role {
     public Plan training(LongFunction<@Nullable Processes> processes, WorkerListener listener) {
       return offering(
           new Offer(
-              offer.key(),
-              offer.workers(),
-              offer.firstIndex(),
-              processes,
-              listener,
-              offer.modules()));
+              offer.key(), offer.workers(), offer.firstIndex(), processes, listener, offer.duty()));
     }
 
-    /** A copy for a module server. */
-    public Plan forModules() {
+    /** A copy without workers, for the {@linkplain Offer#duty duty} that this option names. */
+    public Plan forDuty(String option) {
       return offering(
           new Offer(
               offer.key(),
@@ -162,7 +158,7 @@ public final class WorkerRole extends Role {
               offer.firstIndex(),
               offer.processes(),
               offer.listener(),
-              true));
+              option));
     }
 
     private Plan offering(Offer other) {

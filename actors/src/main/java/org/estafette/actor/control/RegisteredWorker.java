@@ -1,12 +1,16 @@
 package org.estafette.actor.control;
 
 import akka.actor.typed.ActorRef;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
+import org.estafette.training.config.key.Extensions;
+import org.estafette.training.run.RunExtension;
 
 /**
  * A worker that takes part in the run.
@@ -19,11 +23,17 @@ import org.estafette.channel.Endpoint;
  */
 public record RegisteredWorker(
     PeerId id, String key, int incarnation, ActorRef<WorkerMessage> actor, Endpoint endpoint) {
-  /**
-   * Keys of workers in this process, in processes of their own, of chains and of module servers.
-   */
+  /** The words in the keys that a run gives to its threads, processes and extensions. */
+  public static final List<String> OWN_KEYS =
+      Stream.concat(
+              Stream.of("local", "process"),
+              Extensions.all(RunExtension.class).stream()
+                  .flatMap(e -> e.ownKeys().stream())
+                  .sorted())
+          .toList();
+
   private static final Pattern STARTED =
-      Pattern.compile("(?:local|process|chain|modules)-(\\d{1,5})");
+      Pattern.compile("(?:" + String.join("|", OWN_KEYS) + ")-(\\d{1,5})");
 
   /** The number in the key of a worker that the run has started itself; empty for any other. */
   public static OptionalInt numberInRun(String key) {

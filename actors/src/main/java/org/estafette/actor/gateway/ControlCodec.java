@@ -49,9 +49,7 @@ final class ControlCodec {
       new ControlCodec(
           Stream.of(
                   records(LinkMessage.FromGuest.class),
-                  records(ServerMessage.class)
-                      .filter(Sender::isNamedIn)
-                      .filter(c -> c != ServerMessage.RegionReport.class),
+                  records(ServerMessage.class).filter(Class::isRecord).filter(Sender::isNamedIn),
                   records(HostMessage.FromHost.class),
                   Stream.<Class<?>>of(ServerMessage.NodeFailed.class))
               .flatMap(Function.identity()));

@@ -21,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.protocol.HostMessage;
@@ -54,7 +55,7 @@ public final class Gateway implements AutoCloseable {
 
   /** The keys of the workers and hosts that the coordinator starts itself. */
   private static final Pattern RESERVED =
-      Pattern.compile("(local|process|chain|modules)(-[0-9]+)?");
+      Pattern.compile("(" + String.join("|", RegisteredWorker.OWN_KEYS) + ")(-[0-9]+)?");
 
   private static final AtomicLong STAND_INS = new AtomicLong();
   private static final Duration FAREWELL = Duration.ofSeconds(2);
@@ -167,10 +168,14 @@ public final class Gateway implements AutoCloseable {
       return new LinkMessage.Refused(GuestSession.revoked(caller.invitation()), true);
     }
     if (!NODE_KEY.matcher(hello.node()).matches() || RESERVED.matcher(hello.node()).matches()) {
+      List<String> words = RegisteredWorker.OWN_KEYS;
       return new LinkMessage.Refused(
           "this node's key cannot be used (expected at most 128 ASCII letters, digits, '-', '_' and"
-              + " '.', and none of 'local', 'process', 'chain' and 'modules'); choose another with"
-              + " --key",
+              + " '.', and none of '"
+              + String.join("', '", words.subList(0, words.size() - 1))
+              + "' and '"
+              + words.getLast()
+              + "'); choose another with --key",
           true);
     }
     if (hello.run() != run.run() || closed) {

@@ -4,7 +4,6 @@ import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -48,10 +47,10 @@ public final class Hosts implements PacketSender {
   private static final int REMEMBERED = 1024;
 
   private final TensorPort port;
-  private final Set<String> chains = new HashSet<>();
+  private final Set<String> hostedWorkers = new HashSet<>();
   private final Callbacks calls;
   private final PacketEnd packets;
-  private final Map<HostPurpose, Listener> listeners = new EnumMap<>(HostPurpose.class);
+  private final Map<HostPurpose, Listener> listeners = new HashMap<>();
   private final Map<Integer, Entry> live = new TreeMap<>();
   private final Map<Long, Probe> probes = new HashMap<>();
   private final Newest<Address> nodes = new Newest<>(REMEMBERED, node -> {});
@@ -184,14 +183,14 @@ public final class Hosts implements PacketSender {
     remove(live.get(host), why, false);
   }
 
-  /** Records that the worker with this key is a chain, whose stages compute its steps. */
-  public synchronized void addChain(String workerKey) {
-    chains.add(workerKey);
+  /** Records that hosts compute the steps of the worker with this key. */
+  public synchronized void addHostedWorker(String workerKey) {
+    hostedWorkers.add(workerKey);
   }
 
-  /** Whether the worker with this key is a chain. */
-  public synchronized boolean isChain(String workerKey) {
-    return chains.contains(workerKey);
+  /** Whether hosts compute the steps of the worker with this key. */
+  public synchronized boolean isHostedWorker(String workerKey) {
+    return hostedWorkers.contains(workerKey);
   }
 
   /** Lets the faults of messages that name a worker act on this host's packets; null for none. */
@@ -307,7 +306,7 @@ public final class Hosts implements PacketSender {
   private boolean admit(HostMessage.RegisterHost m, Listener listener) {
     String key = PlainText.line(m.key(), PlainText.REASON);
     for (Entry other : List.copyOf(live.values())) {
-      if (other.info.key().equals(key) && other.info.purpose() == m.purpose()) {
+      if (other.info.key().equals(key) && other.info.purpose().equals(m.purpose())) {
         if (m.endpoint().guest() != 0 && !m.facts().sharesProcessWith(other.info.facts())) {
           return false; // The guest asks again, and gets the key once its holder is gone.
         }

@@ -1,9 +1,12 @@
 package org.estafette.actor.protocol;
 
-/** Which part of a model a host offers to hold. */
-public enum HostPurpose {
-  /** Some layers, as a stage of a chain. */
-  STAGE,
-  /** Some modules of the paths, as a module server. */
-  MODULES
+import org.estafette.training.record.PlainText;
+
+/**
+ * Which part of a model a host offers to hold. The extension that uses such hosts chooses the name.
+ */
+public record HostPurpose(String name) {
+  public HostPurpose {
+    name = PlainText.line(name, PlainText.NAME);
+  }
 }

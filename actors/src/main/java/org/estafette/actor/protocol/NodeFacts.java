@@ -39,7 +39,7 @@ public record NodeFacts(
     route = PlainText.line(route, 60);
   }
 
-  /** These facts with a remark after the route, such as the worker's region. */
+  /** These facts with a remark after the route, such as the worker's subserver. */
   public NodeFacts noting(String remark) {
     return new NodeFacts(
         host, hardware, route + ", " + remark, ownData, validates, dividesSteps, process);

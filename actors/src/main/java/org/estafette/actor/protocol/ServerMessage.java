@@ -24,7 +24,6 @@ import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.Validation;
 import org.estafette.training.process.ScriptLoop;
-import org.estafette.training.record.Metric;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.reward.SampledGroup;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +52,7 @@ public sealed interface ServerMessage {
    * @param endpoint address for tensors to the worker
    * @param wantsModel whether its script wants the run's model after its loop
    * @param facts about its machine
-   * @param region null in a run without regions
+   * @param role what it is to an extension's model source, which alone reads this; null for nothing
    */
   record Register(
       String key,
@@ -61,7 +60,7 @@ public sealed interface ServerMessage {
       Endpoint endpoint,
       boolean wantsModel,
       NodeFacts facts,
-      @Nullable RegionRole region)
+      @Nullable String role)
       implements ServerMessage, ControlMessage {}
 
   /**
@@ -101,7 +100,7 @@ public sealed interface ServerMessage {
    * @param ping the stamp of the {@link WorkerMessage.Ping} that this answers; null for none
    * @param codec of the last tensor that it sent; null before the first
    * @param padding that of the ping; null for none
-   * @param end what its machine adds to an exchange; null from a region
+   * @param end what its machine adds to an exchange; null from a subserver
    */
   record LinkReport(
       int slot,
@@ -320,43 +319,6 @@ public sealed interface ServerMessage {
    */
   record OpenRound(long round, int steps, long tokens, double meanLoss, long counted) {}
 
-  /**
-   * What a region's server has decided about its workers since its last report, for display only.
-   *
-   * @param open what the region has not pushed yet
-   */
-  record RegionReport(
-      int slot, int incarnation, List<RegionPush> pushes, List<RegionNote> notes, OpenRound open)
-      implements ServerMessage, ControlMessage {}
-
-  /**
-   * A push of the worker in that slot to its region's server.
-   *
-   * @param refusal null if it was applied
-   */
-  record RegionPush(
-      int worker,
-      long round,
-      int steps,
-      long tokens,
-      double seconds,
-      double meanLoss,
-      long staleness,
-      double weight,
-      @Nullable Refusal refusal,
-      String detail) {
-    public RegionPush {
-      detail = PlainText.line(detail, PlainText.REASON);
-    }
-  }
-
-  /** A region's server has quarantined, released or marked the worker in that slot. */
-  record RegionNote(int worker, Metric.Kind kind, String text) {
-    public RegionNote {
-      text = PlainText.line(text, PlainText.REASON);
-    }
-  }
-
   /** A worker was asked for its parameters, but has none yet. */
   record NoParameters(int slot, int incarnation, long id)
       implements ServerMessage, ControlMessage {}
@@ -498,12 +460,8 @@ public sealed interface ServerMessage {
   /** It is time for a checkpoint. */
   record CheckpointDue() implements ServerMessage {}
 
-  /**
-   * Something has happened at the module servers. Within this JVM only.
-   *
-   * @param overdue whether it is that a missing one has been awaited long enough
-   */
-  record ModulesChanged(boolean overdue) implements ServerMessage {}
+  /** A message that an extension declares, for its own model source. No guest can send one. */
+  non-sealed interface OfExtension extends ServerMessage {}
 
   /** Ends the run: writes a checkpoint, then notifies the workers. */
   record StopRun(RunEnd end) implements ServerMessage {}

@@ -133,7 +133,8 @@ final class RunMembers {
     PeerId id = PeerId.worker(m.slot());
     boolean complete =
         workers.present().stream()
-            .anyMatch(w -> w.id().equals(id) && (w.guest() || setup.hosts().isChain(w.key())));
+            .anyMatch(
+                w -> w.id().equals(id) && (w.guest() || setup.hosts().isHostedWorker(w.key())));
     RegisteredWorker worker = workers.findPresent(m.slot(), m.incarnation());
     if (worker != null && m.failure() != null && m.process() != null && runsScripts()) {
       scripts.failed(worker, m.failure(), m.process());

@@ -52,7 +52,7 @@ public final class WorkerRegistry {
    * matching its number if that is unused, so that process-1 is worker-1. Any other gets the lowest
    * free slot.
    *
-   * @param given the slot of a region's server, which does not depend on the key; otherwise null
+   * @param given the slot of a subserver, which does not depend on the key; otherwise null
    */
   RegisteredWorker register(
       String key, @Nullable PeerId given, ActorRef<WorkerMessage> actor, Endpoint endpoint) {

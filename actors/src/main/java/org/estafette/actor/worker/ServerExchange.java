@@ -98,8 +98,8 @@ public final class ServerExchange implements WorkerExchange {
       case WorkerMessage.Registered m -> onRegistered(m);
       case WorkerMessage.Keys m -> onKeys(m);
       case WorkerMessage.Members m -> members.update(m.endpoints());
-      case WorkerMessage.RegisterAgain m when !setup.region().isEmpty() -> {
-        local.giveUp("its region has lost its server");
+      case WorkerMessage.RegisterAgain m when setup.subserver().isPresent() -> {
+        local.giveUp(setup.subserver().orElseThrow().lost());
         local.roundOver();
         close();
         server.register();
@@ -157,10 +157,8 @@ public final class ServerExchange implements WorkerExchange {
     negotiateCodec(w);
     // Other members would see what a worker learns from data of its own.
     boolean direct = !setup.port().isGuest() && !setup.facts().ownData();
-    participant =
-        setup
-            .redirect()
-            .apply(direct ? setup.parts().servers().reachingOthers(newWorker()) : newWorker());
+    ServerWorker own = direct ? setup.parts().servers().reachingOthers(newWorker()) : newWorker();
+    participant = setup.subserver().map(to -> to.redirect().apply(own)).orElse(own);
     context
         .getLog()
         .info(

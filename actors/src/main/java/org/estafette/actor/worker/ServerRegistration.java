@@ -7,7 +7,6 @@ import akka.actor.typed.receptionist.Receptionist;
 import java.time.Duration;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.NodeFacts;
-import org.estafette.actor.protocol.RegionRole;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.training.config.RunConfig;
@@ -32,7 +31,7 @@ public final class ServerRegistration {
   private final RunConfig config;
   private final TensorPort port;
   private final NodeFacts facts;
-  private final @Nullable RegionRole region;
+  private final @Nullable String role;
   private @Nullable ActorRef<ServerMessage> server;
   private boolean ready;
   private boolean wantsModel;
@@ -48,7 +47,7 @@ public final class ServerRegistration {
         setup.config(),
         setup.port(),
         setup.facts(),
-        setup.region().isEmpty() ? null : new RegionRole(setup.region(), false));
+        setup.subserver().map(WorkerSetup.Subserver::role).orElse(null));
   }
 
   public ServerRegistration(
@@ -58,14 +57,14 @@ public final class ServerRegistration {
       RunConfig config,
       TensorPort port,
       NodeFacts facts,
-      @Nullable RegionRole region) {
+      @Nullable String role) {
     this.context = context;
     this.timers = timers;
     this.key = key;
     this.config = config;
     this.port = port;
     this.facts = facts;
-    this.region = region;
+    this.role = role;
     ActorRef<Receptionist.Listing> listing =
         context.messageAdapter(
             Receptionist.Listing.class,
@@ -112,7 +111,7 @@ public final class ServerRegistration {
     }
     server.tell(
         new ServerMessage.Register(
-            key, context.getSelf(), port.endpoint(), wantsModel, facts, region));
+            key, context.getSelf(), port.endpoint(), wantsModel, facts, role));
     timers.startSingleTimer(REGISTER, new WorkerMessage.TimerDue(REGISTER), RETRY_INTERVAL);
   }
 

@@ -63,7 +63,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private final TimerScheduler<WorkerMessage> timers;
   private final String key;
-  private final boolean inRegion;
+  private final boolean hasSubserver;
   private final boolean guest;
   private final ProcessUsage usage;
   private final double telemetryEvery;
@@ -118,7 +118,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     TensorPort port = setup.port();
     this.timers = timers;
     this.key = setup.key();
-    this.inRegion = !setup.region().isEmpty();
+    this.hasSubserver = setup.subserver().isPresent();
     this.guest = port.isGuest();
     this.usage = setup.parts().usage();
     // A push carries its loss, but a reward reaches the curve only with the telemetry.
@@ -127,8 +127,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.inbox = new WorkerInbox(context.getSelf());
     this.faults = new WorkerFaults(port.activeFaults(), port::killDriver);
 
-    // Within a region, links are fast.
-    this.encoder = setup.region().isEmpty() ? setup.parts().exchange().newEncoder() : null;
+    // The link to a subserver is fast.
+    this.encoder = hasSubserver ? null : setup.parts().exchange().newEncoder();
     this.thread =
         new TrainingThread(
             "estafette-" + key, () -> setup.newTrainer(encoder), port::lease, faults, inbox::add);
@@ -238,7 +238,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         return onFailure(m);
       }
       case WorkerMessage.RegisterAgain m
-          when leaving && (inRegion || exchange instanceof PeerExchange) -> {
+          when leaving && (hasSubserver || exchange instanceof PeerExchange) -> {
         deregister(null); // Nobody would take its last round.
         return Behaviors.stopped();
       }

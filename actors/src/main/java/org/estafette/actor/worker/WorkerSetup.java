@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.protocol.NodeFacts;
@@ -25,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param facts what it tells the run about its machine
  * @param listener follows its progress
  * @param trainer makes its trainer from its encoder, on its own thread
- * @param region whose server it exchanges with; empty for the run's own
- * @param redirect has its participant address that server
+ * @param subserver with which it exchanges; empty for the run's own server
  */
 public record WorkerSetup(
     String key,
@@ -38,8 +38,17 @@ public record WorkerSetup(
     NodeFacts facts,
     WorkerListener listener,
     Function<@Nullable PushEncoder, LocalTrainer> trainer,
-    String region,
-    UnaryOperator<ServerWorker> redirect) {
+    Optional<Subserver> subserver) {
+
+  /**
+   * A server between a worker and the run's own.
+   *
+   * @param role with which the worker registers
+   * @param lost why the worker gives up its round when it has to register again
+   * @param redirect has the worker's participant address that server
+   */
+  public record Subserver(String role, String lost, UnaryOperator<ServerWorker> redirect) {}
+
   /** For a worker whose steps the node's engine takes. */
   public WorkerSetup(
       String key,
@@ -60,8 +69,7 @@ public record WorkerSetup(
         facts,
         listener,
         encoder -> parts.engine().newTrainer(index, encoder),
-        "",
-        UnaryOperator.identity());
+        Optional.empty());
   }
 
   RunConfig config() {
@@ -81,11 +89,11 @@ public record WorkerSetup(
   /** A copy that trains in another way. */
   public WorkerSetup training(Function<@Nullable PushEncoder, LocalTrainer> other) {
     return new WorkerSetup(
-        key, index, run, parts, port, threads, facts, listener, other, region, redirect);
+        key, index, run, parts, port, threads, facts, listener, other, subserver);
   }
 
-  /** A copy for a worker of that region. */
-  public WorkerSetup in(String name, UnaryOperator<ServerWorker> toServer) {
+  /** A copy for a worker of that subserver, with a remark in its facts. */
+  public WorkerSetup behind(Subserver server, String remark) {
     return new WorkerSetup(
         key,
         index,
@@ -93,10 +101,9 @@ public record WorkerSetup(
         parts,
         port,
         threads,
-        facts.noting("in " + name),
+        facts.noting(remark),
         listener,
         trainer,
-        name,
-        toServer);
+        Optional.of(server));
   }
 }

@@ -27,7 +27,6 @@ import org.estafette.training.monitor.Line;
 import org.estafette.training.monitor.ScriptData;
 import org.estafette.training.process.LoopAnswer;
 import org.estafette.training.process.ScriptLoop;
-import org.estafette.training.record.Metric;
 import org.estafette.training.reward.SampledGroup;
 import org.junit.jupiter.api.Test;
 
@@ -174,17 +173,7 @@ final class ControlMessagesTest {
         new WorkerMessage.RegisterAgain(),
         new ServerMessage.Register("a", worker.getRef(), both, false, facts.dividingSteps(), null),
         new ServerMessage.NodeFailed("pi-1", "pi", "no memory", false),
-        new ServerMessage.Register(
-            "a", worker.getRef(), both, false, facts, new RegionRole("eu", true)),
-        new ServerMessage.RegionReport(
-            1,
-            2,
-            List.of(
-                new ServerMessage.RegionPush(3, 4, 5, 6, 0.5, 2.5, 1, 0.25, null, ""),
-                new ServerMessage.RegionPush(
-                    3, 5, 0, 0, 0, Double.NaN, 0, 0, Refusal.DIVERGED, "NaN")),
-            List.of(new ServerMessage.RegionNote(3, Metric.Kind.QUARANTINED, "why")),
-            new ServerMessage.OpenRound(1, 2, 3, 0.5, 0)),
+        new ServerMessage.Register("a", worker.getRef(), both, false, facts, "a role"),
         new ServerMessage.LinkReport(
             1, 2, Long.MIN_VALUE, 3, 4, "8-bit", "padding", new Line.End(0.25, 212_992)),
         new ServerMessage.LinkReport(1, 2, null, 0, 0, null, null, null),

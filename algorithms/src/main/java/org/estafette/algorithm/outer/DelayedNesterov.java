@@ -22,7 +22,7 @@ import org.estafette.kernel.LinearStep;
  * </pre>
  *
  * <p>It is the mailbox of an asynchronous server and its outer rule as well, so that a fused kernel
- * takes the {@link #step}. Synchronous rounds, regions and paths use only the rule.
+ * takes the {@link #step}. Synchronous rounds and other servers use only the rule.
  *
  * @param rate ε
  * @param decay β

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * Validates pushes before they change anything, and keeps the statistics behind that. After {@link
  * #push}, the caller reports the result through {@link #recordAndWeigh} or {@link #refused}.
  *
- * <p>The bound on a push's norm cannot follow the learning rate for a training script, for regions,
- * or after the run's length was changed. Zeros are refused with AdamW, NAdam and Muon, and with SGD
- * in a run by epochs. Scripts, regions and codecs that can hold a whole push back are exempt.
+ * <p>The bound on a push's norm cannot follow the learning rate for a training script, for
+ * subservers, or after the run's length was changed. Zeros are refused with AdamW, NAdam and Muon,
+ * and with SGD in a run by epochs. Scripts, subservers and codecs that can hold a whole push back
+ * are exempt.
  */
 final class AdmissionGuard {
   /** A script that joins may have a larger batch than the run, but not by more than this factor. */

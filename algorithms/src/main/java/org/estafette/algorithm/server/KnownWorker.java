@@ -35,7 +35,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
   /** The number of the latest long round that it was given as the only worker. */
   long lastLoneRound;
 
-  /** The share of its assigned steps that its latest push had. A region's server takes few. */
+  /** The share of its assigned steps that its latest push had. A subserver takes few. */
   double shareTaken = 1;
 
   private final PeerId id;

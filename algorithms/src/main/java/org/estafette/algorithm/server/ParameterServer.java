@@ -644,7 +644,7 @@ public final class ParameterServer implements Server {
     return coordinator.stepsDone();
   }
 
-  /** Hands out no further steps. A region's server gets its work from another server. */
+  /** Hands out no further steps. A subserver gets its work from another server. */
   public void endWork() {
     coordinator.end();
   }

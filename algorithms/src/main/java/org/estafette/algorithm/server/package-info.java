@@ -2,8 +2,8 @@
  * A global model and its workers: the parameter server, which runs a mailbox, and its worker
  * (asynchronous Local-SGD, arXiv 2401.09135; DiLoCo, arXiv 2311.08105).
  *
- * <p>{@code parameters} lies below this package, and {@code encoding}, {@code partial} and {@code
- * region} wrap its servers and workers.
+ * <p>{@code parameters} lies below this package, and {@code encoding} and {@code partial} wrap its
+ * servers and workers.
  *
  * <p>Allowed here: the participant contract, outer optimizers, pace. Not allowed: drivers, models,
  * data, clocks.

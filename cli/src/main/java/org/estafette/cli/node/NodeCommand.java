@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.estafette.actor.cluster.LocalFacts;
 import org.estafette.actor.cluster.RejoinLoop;
 import org.estafette.actor.cluster.RouteRequest;
@@ -20,6 +21,9 @@ import org.estafette.actor.cluster.Shortage;
 import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.worker.WorkerListener;
+import org.estafette.cli.options.OptionProvider;
+import org.estafette.cli.options.OptionProvider.OfNode.Duty;
+import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.options.RouteOption;
 import org.estafette.cli.options.TrainingProgram;
 import org.estafette.cli.options.TypedOptions;
@@ -74,14 +78,12 @@ import picocli.CommandLine.Spec;
       "  estafette node --join file:/etc/estafette/seeds --keys keys-b --stay",
       "  estafette node --join dns:coordinator.example.org --keys keys-b --stay",
       "  estafette node --join 192.168.1.10:25520 --standby /shared/runs/run-1",
-      "  estafette node --join est1... --region-server us",
       "  estafette node --join est1... -- python3 train.py",
     })
 public final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   public static final String LEAVING =
       "interrupted: leaving after the current round, or after cluster.leave-within";
-  private static final String LEAVING_MODULES =
-      "interrupted: leaving when the modules are saved, or after cluster.leave-within";
+
   private static final String CONSONANTS = "bcdfghjklmnpqrstvwxz";
 
   private final TrainingProgram program = new TrainingProgram();
@@ -157,14 +159,9 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
               + " with the coordinator's machine.")
   @Nullable Path standby;
 
-  @Option(
-      names = "--modules",
-      description =
-          "Run no workers; hold some modules of a run with --paths and paths.servers. This needs"
-              + " no data and no weights.")
-  boolean modules;
-
-  @Mixin RegionOptions region = new RegionOptions();
+  @Mixin
+  ProvidedOptions<OptionProvider.OfNode> provided =
+      new ProvidedOptions<>(OptionProvider.OfNode.class);
 
   @Option(names = "--plain", description = "Plain lines instead of a progress line.")
   boolean plain;
@@ -209,15 +206,13 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
       exitWithParent(waitingParent);
       WaitingNode.forgetNamesSoon();
     }
-    if (modules) {
-      refuseOptionsOfWorkers();
+    Optional<Duty> duty = duty();
+    if (duty.isPresent()) {
+      refuseOptionsOfWorkers(duty.get());
     }
-
-    if (region.given() && (modules || standby != null)) {
-      throw new ConfigException(
-          (modules ? "--modules" : "--standby")
-              + " with a region (expected none: such a node has no workers); a second node with"
-              + " --region-server stands by for a region's server");
+    if (duty.isPresent() || standby != null) {
+      String option = duty.map(Duty::option).orElse("--standby");
+      provided.all().forEach(options -> options.checkWithoutWorkers(option));
     }
     TypedValues.checkPort(port);
     Settings given = settings();
@@ -263,13 +258,10 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
             .over(
                 parent != null
                     ? Settings.NONE
-                    : Settings.NONE.withDerived(
-                        "core.weak-workers",
-                        List.of(),
-                        "the run's weak workers are the coordinator's own"));
+                    : provided.settings(OptionProvider.OfNode::whenForeign));
     String name = key != null ? key : defaultName();
     Path log = logTo(name);
-    try (Preloader _ = new Preloader(!modules && !program.given());
+    try (Preloader _ = new Preloader(duty.isEmpty() && !program.given());
         NodeDisplay display = NodeDisplay.start(plain, Detail.of(verbose))) {
       // A launcher shows its children's progress itself, and quotes their last lines if they fail.
       WorkerListener listener = parent == null ? display : WorkerListener.NONE;
@@ -287,7 +279,7 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
                   invitation == null,
                   paired,
                   JoinTarget.file(join, given, System.getenv()).map(JoinFile::keys)));
-      plan = modules ? plan.forModules() : plan;
+      plan = duty.isPresent() ? plan.forDuty(duty.get().option()) : plan;
       System.out.println("  joining   " + Secrets.hidden(where) + " as " + name);
       if (log != null) {
         System.out.println("  log       " + log);
@@ -330,15 +322,17 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
    * @param line null if the machine is paired already
    */
   private int asPaired(@Nullable Invitation line) throws IOException, InterruptedException {
-    if (standby != null || region.given()) {
+    Optional<String> unsuitable =
+        standby != null ? Optional.of("--standby") : first(OptionProvider.OfNode::notWhenPaired);
+    if (unsuitable.isPresent()) {
       throw new ConfigException(
-          (standby != null ? "--standby" : "a region")
+          unsuitable.get()
               + " on a paired machine (expected none: it only lends its workers to a run); join"
               + " with the run's address or its own invitation");
     }
     List<String> typed = TypedOptions.except(Set.of("--join", "--stay", "--service"), spec);
     typed.removeIf(option -> option.matches("--set=(estafette\\.)?cluster\\.join=.*"));
-    PairedNode paired = new PairedNode(line, typed, program.command);
+    PairedNode paired = new PairedNode(line, typed, program.command, duty().isEmpty());
     if (service != null) {
       ServiceUnit unit = paired.service();
       System.out.print(unit.text(service, Platform.current()));
@@ -369,16 +363,26 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
     return name.toString();
   }
 
-  private void refuseOptionsOfWorkers() throws IOException {
+  private Optional<Duty> duty() {
+    return first(OptionProvider.OfNode::duty);
+  }
+
+  private <T> Optional<T> first(Function<OptionProvider.OfNode, Optional<T>> question) {
+    return provided.all().stream().map(question).flatMap(Optional::stream).findFirst();
+  }
+
+  private void refuseOptionsOfWorkers(Duty duty) throws IOException {
     Settings settings = machine.settings();
     if (!settings.isEmpty() || machine.workers != null || standby != null || program.given()) {
       throw new ConfigException(
-          "--modules with "
+          duty.option()
+              + " with "
               + (standby != null
                   ? "--standby"
                   : program.given() ? "a program" : "options for workers")
-              + " (expected none: a module server only holds modules; start another node for the"
-              + " rest)");
+              + " (expected none: "
+              + duty.limit()
+              + "; start another node for the rest)");
     }
   }
 
@@ -398,12 +402,12 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
               .withDerived("cluster.timeout", "5s", why);
     }
     if (program.given()) {
-      defaults = defaults.withDerived("stages.count", 1, "a program holds its whole model");
+      defaults = provided.settings(OptionProvider.OfNode::withProgram).over(defaults);
     }
     Settings all =
         machine
             .settings()
-            .over(region.settings())
+            .over(provided.settings())
             .over(ConfigReader.set(TypedValues.parse(set)))
             .over(defaults)
             .withOption("--open", "security.open", open ? true : null)
@@ -435,11 +439,11 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
       locator.ifPresent(node::follow);
       Runnable leave =
           () -> {
-            plan.notices().accept(Notice.plain(modules ? LEAVING_MODULES : LEAVING));
+            plan.notices().accept(Notice.plain(duty().map(Duty::leaving).orElse(LEAVING)));
             node.leave();
           };
-      // After Ctrl+C, the last checkpoint needs a module server. A waiting node passes it on.
-      if ((modules && parent != null) || waitingParent != null) {
+      // After Ctrl+C, the last checkpoint needs a node with a duty. A waiting node passes it on.
+      if ((duty().isPresent() && parent != null) || waitingParent != null) {
         InterruptHandler.onTermination(leave);
       } else {
         InterruptHandler.onFirst(leave);

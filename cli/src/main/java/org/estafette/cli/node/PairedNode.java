@@ -44,6 +44,7 @@ final class PairedNode {
   private final Pairing pairing;
   private final List<String> options = new ArrayList<>();
   private final List<String> program;
+  private final boolean hasWorkers;
 
   /**
    * Stores the pairing and the limits.
@@ -52,8 +53,10 @@ final class PairedNode {
    * @param typed the options for each node, as {@link TypedOptions} has them
    * @param program the user's training program; may be empty
    */
-  PairedNode(@Nullable Invitation line, List<String> typed, List<String> program)
+  PairedNode(
+      @Nullable Invitation line, List<String> typed, List<String> program, boolean hasWorkers)
       throws IOException {
+    this.hasWorkers = hasWorkers;
     Map<String, String> limits = new HashMap<>();
     for (String option : typed) {
       String[] parts = option.split("=", 2);
@@ -92,10 +95,10 @@ final class PairedNode {
     }
   }
 
-  /** A module server has no workers that they could limit. */
+  /** All limits but the route are those of workers. */
   private List<String> words(Map<String, String> limits) {
     return limits.entrySet().stream()
-        .filter(e -> !options.contains("--modules") || e.getKey().equals("--route"))
+        .filter(e -> hasWorkers || e.getKey().equals("--route"))
         .map(e -> e.getKey() + "=" + e.getValue())
         .toList();
   }

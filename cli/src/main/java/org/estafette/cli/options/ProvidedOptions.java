@@ -3,6 +3,7 @@ package org.estafette.cli.options;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import org.estafette.training.config.setting.Settings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,6 +43,11 @@ public final class ProvidedOptions<T extends OptionProvider> {
 
   /** The settings that the given options stand for. */
   public Settings settings() {
-    return providers.stream().map(OptionProvider::settings).reduce(Settings.NONE, Settings::over);
+    return settings(OptionProvider::settings);
+  }
+
+  /** The answers of all providers to a question, as one. */
+  public Settings settings(Function<T, Settings> question) {
+    return providers.stream().map(question).reduce(Settings.NONE, Settings::over);
   }
 }

@@ -81,7 +81,7 @@ final class GuestNumbersTest {
   /** As at the gateway, these are the messages that name their sender's slot. */
   private static final List<Class<?>> OF_GUESTS =
       Stream.of(ServerMessage.class.getDeclaredClasses())
-          .filter(c -> c.isRecord() && c != ServerMessage.RegionReport.class)
+          .filter(Class::isRecord)
           .filter(ControlMessage.class::isAssignableFrom)
           .filter(c -> Stream.of(c.getRecordComponents()).anyMatch(f -> f.getName().equals("slot")))
           .sorted(Comparator.comparing(Class::getName))

@@ -102,7 +102,7 @@ final class InvitingRun implements AutoCloseable {
   }
 
   Guest joinWithModules(String key, String... settings) {
-    return join(key, 0, WorkerRole.Plan::forModules, settings);
+    return join(key, 0, plan -> plan.forDuty("--modules"), settings);
   }
 
   private Guest join(

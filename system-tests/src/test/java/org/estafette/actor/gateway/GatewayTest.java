@@ -201,7 +201,7 @@ final class GatewayTest {
   }
 
   private static LinkMessage.EnrolHost host(String key) {
-    return new LinkMessage.EnrolHost(key, HostPurpose.STAGE, FACTS, new HostOffer(1, 1), 0);
+    return new LinkMessage.EnrolHost(key, new HostPurpose("stage"), FACTS, new HostOffer(1, 1), 0);
   }
 
   @Test

@@ -123,7 +123,7 @@ final class HostCluster implements AutoCloseable {
     Hosts next = new Hosts(coordinator.port());
     int own = ++generation;
     heard = new Inbox();
-    next.subscribe(HostPurpose.STAGE, heard);
+    next.subscribe(new HostPurpose("stage"), heard);
     hosts = next;
     runActor =
         coordinator
@@ -220,7 +220,7 @@ final class HostCluster implements AutoCloseable {
 
   /** Starts a stage host, and waits until it has joined. */
   Started join(Node node, String key) {
-    Started host = start(node, key, HostPurpose.STAGE, PATIENCE);
+    Started host = start(node, key, new HostPurpose("stage"), PATIENCE);
     host.awaitNumber();
     assertThat(heard.next(HostInfo.class).number()).isEqualTo(host.number);
     return host;

@@ -228,12 +228,12 @@ final class HostsTest {
 
   @Test
   void aHostShouldWaitUntilSomebodyTakesItsPurposeButNotForEver() {
-    Started patient = cluster.start(member, "patient", HostPurpose.MODULES, PATIENCE);
-    Started hasty = cluster.start(member, "hasty", HostPurpose.MODULES, Duration.ZERO);
+    Started patient = cluster.start(member, "patient", new HostPurpose("modules"), PATIENCE);
+    Started hasty = cluster.start(member, "hasty", new HostPurpose("modules"), Duration.ZERO);
     assertThatThrownBy(() -> hasty.host.ended().get()).hasMessageContaining("no coordinator");
 
     HostCluster.Inbox modules = new HostCluster.Inbox();
-    cluster.hosts.subscribe(HostPurpose.MODULES, modules);
+    cluster.hosts.subscribe(new HostPurpose("modules"), modules);
     patient.awaitNumber();
     patient.sender.send(0, TestPackets.make(patient.sender, 3));
     assertThat(modules.next(HostInfo.class).key()).isEqualTo("patient");

@@ -125,7 +125,7 @@ public final class ServerPlans {
   }
 
   private static StepScale stepScale(RunPlan plan) {
-    // Scripts have their own schedules, and a region's server does not know the length of the run.
+    // Scripts have their own schedules, and a subserver does not know the length of the run.
     boolean follows =
         plan.feed() != FeedKind.PROGRAMS_OWN
             && (plan.has(ExchangeKind.ASYNC) || plan.has(ExchangeKind.SYNC));

@@ -91,7 +91,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
         && config.hasDefault("data.partition")
         && config.hasDefault("data.order")
         && !config.schedule().perShard()
-        && ExchangeKind.of(config).offers(Capability.NO_REGIONS);
+        && ExchangeKind.of(config).offers(Capability.NO_SUBSERVERS);
   }
 
   /**

@@ -101,7 +101,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private RunStatus.@Nullable CheckpointStatus checkpoint;
 
   static final Comparator<String> BY_SLOT =
-      Comparator.<String, Boolean>comparing(name -> !PeerId.isRegion(name))
+      Comparator.<String, Boolean>comparing(name -> !PeerId.isSubserver(name))
           .thenComparingInt(LiveRun::slot)
           .thenComparing(Comparator.naturalOrder());
 
@@ -493,19 +493,20 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   @Override
   public synchronized List<WorkerStatus> workers() {
-    // Regions push their workers' steps again, so each kind has shares of its own.
+    // Subservers push their workers' steps again, so each kind has shares of its own.
     double ofWorkers = forgottenSteps + weightedSteps(false);
-    double ofRegions = weightedSteps(true);
+    double ofSubservers = weightedSteps(true);
     RunMonitor.Snapshot.Rewarded rewarded = monitor.now().validated().rewarded();
     return statistics.entrySet().stream()
-        .map(
-            e -> e.getValue().status(PeerId.isRegion(e.getKey()) ? ofRegions : ofWorkers, rewarded))
+        .map(e ->
+            e.getValue()
+                .status(PeerId.isSubserver(e.getKey()) ? ofSubservers : ofWorkers, rewarded))
         .toList();
   }
 
-  private double weightedSteps(boolean ofRegions) {
+  private double weightedSteps(boolean ofSubservers) {
     return statistics.entrySet().stream()
-        .filter(e -> PeerId.isRegion(e.getKey()) == ofRegions)
+        .filter(e -> PeerId.isSubserver(e.getKey()) == ofSubservers)
         .mapToDouble(e -> e.getValue().weightedSteps())
         .sum();
   }

@@ -102,9 +102,9 @@ final class ParticipantTracker {
     excused.remove(worker);
   }
 
-  /** The live workers, without the servers of regions. */
+  /** The live workers, without the subservers. */
   Set<PeerId> workers() {
-    return live.headSet(PeerId.region(0));
+    return live.headSet(PeerId.subserver(0));
   }
 
   /** Number of workers that have returned after a loss. */

@@ -89,9 +89,9 @@ final class ShareTracker {
     }
   }
 
-  /** A worker takes part. A region is none: it only passes on its workers' steps. */
+  /** A worker takes part. A subserver is none: it only passes on its workers' steps. */
   synchronized void present(PeerId id) {
-    if (!id.isRegion()) {
+    if (!id.isSubserver()) {
       left(id, 0);
       Worker worker = new Worker(machineOf(id));
       worker.machine.joined();
@@ -121,7 +121,7 @@ final class ShareTracker {
   }
 
   private void applied(double at, PeerId id, long round, RoundReport report, long staleness) {
-    if (id.isRegion()) {
+    if (id.isSubserver()) {
       return;
     }
     appliedAt = at;

@@ -51,7 +51,7 @@ public record TopologyStatus(
     workers.forEach((worker, statistics) -> {
       nodes.add(new Node(worker, statistics.node(), statistics.live()));
       if (star && statistics.live()) {
-        // A worker of a region has that region's server as its only neighbour.
+        // A worker of a subserver has that server as its only neighbour.
         neighbours
             .getOrDefault(worker, List.of(SERVER))
             .forEach(to -> links.add(new Link(worker, to)));

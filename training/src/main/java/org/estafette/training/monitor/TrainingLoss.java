@@ -37,8 +37,8 @@ public final class TrainingLoss {
   /** Call this before {@link OpenRounds#decided}, which forgets the steps of the round. */
   void decided(Decision decision) {
     switch (decision) {
-      case Decision.Applied a when a.header().sender().isRegion() -> {
-        // The region's workers report these losses themselves, so the region's mean is needed only
+      case Decision.Applied a when a.header().sender().isSubserver() -> {
+        // The subserver's workers report these losses themselves, so its mean is needed only
         // while the first of their reports is still under way.
         if (Double.isNaN(loss) && Double.isFinite(a.report().meanLoss())) {
           loss = a.report().meanLoss();

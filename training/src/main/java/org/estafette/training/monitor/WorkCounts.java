@@ -108,7 +108,7 @@ public final class WorkCounts {
     version = newVersion;
     workerSteps.merge(worker, (long) round.steps(), Long::sum);
     workerBatches.merge(worker, round.steps() * share, Double::sum);
-    if (!worker.isRegion()) {
+    if (!worker.isSubserver()) {
       otherData.count(machines.machine(worker), round.steps() * share);
     }
   }
@@ -124,7 +124,7 @@ public final class WorkCounts {
     workerBatches.computeIfPresent(steps.worker(), (_, own) -> Math.max(0, own - steps.batches()));
   }
 
-  /** Notes whose data a round in a region has used. Its steps count when the region pushes. */
+  /** Notes whose data a round has used. Its steps count when its subserver pushes. */
   void countInRegion(PeerId worker, RoundReport round) {
     otherData.count(machines.machine(worker), round.steps());
   }
@@ -171,7 +171,7 @@ public final class WorkCounts {
     return plannedTokens;
   }
 
-  /** The steps of each worker, or else of each region, since the start or the last resume. */
+  /** The steps of each worker, or else of each subserver, since the start or the last resume. */
   public Map<String, Long> workerSteps() {
     return named(workerSteps);
   }
@@ -185,10 +185,10 @@ public final class WorkCounts {
   }
 
   private static <T> Map<String, T> named(Map<PeerId, T> counts) {
-    boolean regions = counts.keySet().stream().anyMatch(PeerId::isRegion);
+    boolean subservers = counts.keySet().stream().anyMatch(PeerId::isSubserver);
     Map<String, T> named = new TreeMap<>(LiveRun.BY_SLOT);
     counts.forEach((worker, count) -> {
-      if (worker.isRegion() == regions) {
+      if (worker.isSubserver() == subservers) {
         named.put(worker.toString(), count);
       }
     });

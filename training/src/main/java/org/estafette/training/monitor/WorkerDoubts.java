@@ -33,12 +33,12 @@ public final class WorkerDoubts {
     }
   }
 
-  /** A region's server has applied a push, which may be in the version after this one. */
+  /** A subserver has applied a push, which may be in the version after this one. */
   synchronized void appliedInRegion(PeerId worker, long version) {
     doubts.applied(worker, version + 1);
   }
 
-  /** Takes note of what a region's server has found. */
+  /** Takes note of what a subserver has found. */
   synchronized void noted(Metric.WorkerEvent event) {
     PeerId worker = PeerId.named(event.worker()).orElse(null);
     if (worker == null) {

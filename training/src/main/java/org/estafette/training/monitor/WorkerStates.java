@@ -66,7 +66,7 @@ public final class WorkerStates {
     write(worker, new Metric.WorkerEvent(at, worker.toString(), Metric.Kind.NOTE, text));
   }
 
-  /** Records what a region's server has found about one of its workers. */
+  /** Records what a subserver has found about one of its workers. */
   public void noted(Metric.WorkerEvent event) {
     doubts.noted(event);
     metrics.write(event);

@@ -29,7 +29,7 @@ public enum Capability {
   SYNCHRONOUS_ROUNDS(Question.EXCHANGE, "synchronous rounds"),
   SINGLE_PUSHES(Question.EXCHANGE, "the built-in asynchronous server"),
   EACH_STEP_ONCE(Question.EXCHANGE, "rounds that take each step once"),
-  NO_REGIONS(Question.EXCHANGE, "workers that exchange without a server in between"),
+  NO_SUBSERVERS(Question.EXCHANGE, "workers that exchange without a server in between"),
 
   ONE_PUSH(Question.ROUND, "one push in each round"),
 

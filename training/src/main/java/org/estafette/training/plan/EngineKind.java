@@ -3,7 +3,7 @@ package org.estafette.training.plan;
 import static org.estafette.training.plan.Capability.FULL_MODEL_ONLY;
 import static org.estafette.training.plan.Capability.FURTHER_GRADIENTS;
 import static org.estafette.training.plan.Capability.NEW_MOMENTS;
-import static org.estafette.training.plan.Capability.NO_REGIONS;
+import static org.estafette.training.plan.Capability.NO_SUBSERVERS;
 import static org.estafette.training.plan.Capability.ONE_OPTIMIZER;
 import static org.estafette.training.plan.Capability.PAIRS;
 import static org.estafette.training.plan.Capability.PUSH_ON_DEVICE;
@@ -71,7 +71,8 @@ public enum EngineKind implements Choice {
               SAMPLING,
               FULL_MODEL_ONLY)
           .needs(
-              NO_REGIONS, "your program gets the models that it evaluates from the main server"));
+              NO_SUBSERVERS,
+              "your program gets the models that it evaluates from the main server"));
 
   private final Terms terms;
 

@@ -2,7 +2,7 @@ package org.estafette.training.plan;
 
 import static org.estafette.training.plan.Capability.BUILT_IN_SERVER;
 import static org.estafette.training.plan.Capability.EACH_STEP_ONCE;
-import static org.estafette.training.plan.Capability.NO_REGIONS;
+import static org.estafette.training.plan.Capability.NO_SUBSERVERS;
 import static org.estafette.training.plan.Capability.SERVER;
 import static org.estafette.training.plan.Capability.SINGLE_PUSHES;
 import static org.estafette.training.plan.Capability.SINGLE_SERVER;
@@ -17,7 +17,8 @@ public enum ExchangeKind implements Choice {
   /** At a server, which applies each push as it arrives. */
   ASYNC(
       strategy("async", "strategy = sync")
-          .offers(SERVER, SINGLE_SERVER, BUILT_IN_SERVER, SINGLE_PUSHES, EACH_STEP_ONCE, NO_REGIONS)
+          .offers(
+              SERVER, SINGLE_SERVER, BUILT_IN_SERVER, SINGLE_PUSHES, EACH_STEP_ONCE, NO_SUBSERVERS)
           .lacks("this server applies each push as it arrives", SYNCHRONOUS_ROUNDS)),
 
   /** At a server, which waits for the pushes of a whole round. */
@@ -29,12 +30,12 @@ public enum ExchangeKind implements Choice {
               BUILT_IN_SERVER,
               SYNCHRONOUS_ROUNDS,
               EACH_STEP_ONCE,
-              NO_REGIONS)),
+              NO_SUBSERVERS)),
 
   /** Among neighbours, by gossip or along a relay tree. */
   PEERS(
       strategy("gossip or relay", "strategy = async or sync")
-          .offers(EACH_STEP_ONCE, NO_REGIONS)
+          .offers(EACH_STEP_ONCE, NO_SUBSERVERS)
           .lacks(
               "in a run without a server, nobody collects the pushes of a round",
               SYNCHRONOUS_ROUNDS)
@@ -47,7 +48,7 @@ public enum ExchangeKind implements Choice {
   /** At a server of the user's own. */
   OWN(
       strategy("your own strategy", "strategy = async or sync")
-          .offers(SERVER, SINGLE_SERVER, NO_REGIONS)
+          .offers(SERVER, SINGLE_SERVER, NO_SUBSERVERS)
           .lacks(
               "a strategy of your own hands out the rounds and applies the pushes itself",
               BUILT_IN_SERVER,

@@ -3,7 +3,7 @@ package org.estafette.training.plan;
 import static org.estafette.training.plan.Capability.FURTHER_GRADIENTS;
 import static org.estafette.training.plan.Capability.GIVEN_TARGETS;
 import static org.estafette.training.plan.Capability.NOTHING_KEPT;
-import static org.estafette.training.plan.Capability.NO_REGIONS;
+import static org.estafette.training.plan.Capability.NO_SUBSERVERS;
 import static org.estafette.training.plan.Capability.ONE_OPTIMIZER;
 import static org.estafette.training.plan.Capability.ONE_PUSH;
 import static org.estafette.training.plan.Capability.OWN_SHARDS;
@@ -81,8 +81,8 @@ public enum Refinement implements Choice {
           .needs(GIVEN_TARGETS, "only plain text is streamed")
           .needs(SINGLE_MODEL, "a router reads all documents before the first step")
           .needs(
-              NO_REGIONS,
-              "regions divide the data into shards, and a streamed text has one for all")
+              NO_SUBSERVERS,
+              "servers in between divide the data into shards, and a streamed text has one for all")
           .needs(NOTHING_KEPT, "all workers share all of a streamed text")
           .limited(Limits::ofStreamedText)),
   SHARING_LOSS(
@@ -101,7 +101,7 @@ public enum Refinement implements Choice {
       key("weights by agreement", "outer.weight", "by-speed")
           .needs(VISIBLE_PUSHES, "these weights compare the workers' pushes")
           .needs(SINGLE_MODEL, "these weights compare pushes to one model")
-          .needs(NO_REGIONS, "these weights compare the pushes of single workers")
+          .needs(NO_SUBSERVERS, "these weights compare the pushes of single workers")
           .needs(ONE_PUSH, "these weights compare pushes of one kind")),
   ESTIMATED_GRADIENTS(
       (config, _) -> ConfiguredMethods.optimizer(config) instanceof EstimatedGradients,
@@ -150,7 +150,7 @@ public enum Refinement implements Choice {
       (config, _) -> config.exchange().onDevice(),
       key("compression on the device", "exchange.on-device", "false")
           .needs(PUSH_ON_DEVICE, "the push is compressed where it was computed")
-          .needs(NO_REGIONS, "this key is for workers that compress their own pushes")),
+          .needs(NO_SUBSERVERS, "this key is for workers that compress their own pushes")),
 
   DIRECT_ROUTE(
       (config, _) -> config.exchange().route() == ExchangeSection.Route.DIRECT,
@@ -198,18 +198,18 @@ public enum Refinement implements Choice {
       (config, _) -> config.faults().enabled(),
       Terms.of(null, "injected faults")
           .asked(_ -> "injected faults", "no --faults")
-          .needs(NO_REGIONS, "a fault plan knows only workers and the main server")),
+          .needs(NO_SUBSERVERS, "a fault plan knows only workers and the main server")),
 
   HISTORY(
       (config, _) -> config.output().history().record(),
       key("history", "history.record", "false")
-          .needs(NO_REGIONS, "the history's checks follow each push into a single model")),
+          .needs(NO_SUBSERVERS, "the history's checks follow each push into a single model")),
 
   GUEST(
       (_, facts) -> facts.has(Circumstance.GUEST),
       Terms.of(null, "guests")
           .asked(_ -> "a node that would be a guest", "the direct route, for example in a VPN")
-          .needs(NO_REGIONS, "all tensors of a guest pass through the coordinator")),
+          .needs(NO_SUBSERVERS, "all tensors of a guest pass through the coordinator")),
 
   STANDBY(
       (_, facts) -> facts.has(Circumstance.STANDBY),

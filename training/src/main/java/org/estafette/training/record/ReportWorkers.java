@@ -7,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.estafette.algorithm.PeerId;
 import org.estafette.training.record.summary.AnswerShares;
 import org.estafette.training.record.summary.FineTuneResult;
 import org.estafette.training.record.summary.Summary;
@@ -69,13 +68,18 @@ final class ReportWorkers {
   }
 
   static List<List<String>> rows(Map<String, ReportWorkers> byWorker) {
-    // Regions push their workers' tokens again, so each kind has shares of its own.
-    Map<Boolean, Long> all = new HashMap<>();
-    byWorker.forEach((worker, its) -> all.merge(PeerId.isRegion(worker), its.work, Long::sum));
+    // Subservers push their workers' tokens again, so each kind has shares of its own.
+    Map<String, Long> all = new HashMap<>();
+    byWorker.forEach((worker, its) -> all.merge(kind(worker), its.work, Long::sum));
     List<List<String>> rows = new ArrayList<>();
     byWorker.forEach((worker, statistics) ->
-        rows.add(statistics.row(worker, all.getOrDefault(PeerId.isRegion(worker), 0L))));
+        rows.add(statistics.row(worker, all.getOrDefault(kind(worker), 0L))));
     return rows;
+  }
+
+  /** The word before a name's number, so that a stored run needs no extension to tell its kinds. */
+  private static String kind(String worker) {
+    return worker.substring(0, worker.indexOf('-') + 1);
   }
 
   /** Writes each machine's share of the answers, if a run with rewards has ended. */

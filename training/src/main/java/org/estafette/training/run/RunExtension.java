@@ -80,6 +80,14 @@ public interface RunExtension {
   /** Refuses a node whose own settings do not suit the run. */
   default void checkNode(RunConfig config) {}
 
+  /**
+   * The words in the keys of the workers and hosts that this extension starts for a run. Such a key
+   * is the word, a hyphen and a number, and no guest may take one.
+   */
+  default List<String> ownKeys() {
+    return List.of();
+  }
+
   /** Further options of {@code node} for the process of one of the run's own workers. */
   default List<String> optionsOfWorker(RunConfig config, int worker) {
     return List.of();

@@ -59,8 +59,8 @@ public final class TensorPort implements AutoCloseable {
   /** Added to a worker's slot to address its evaluator; larger than any slot. */
   private static final int EVALUATOR_OFFSET = 1 << 30;
 
-  /** Added to the slot of a region's server for the pushes of its workers. */
-  private static final int REGION_OFFSET = 1 << 29;
+  /** Added to the slot of a subserver for the pushes of its workers. */
+  private static final int SUBSERVER_OFFSET = 1 << 29;
 
   /** Added to the slot of a worker, or the server's, for the messages of a direct exchange. */
   private static final int DIRECT_OFFSET = 1 << 27;
@@ -123,7 +123,7 @@ public final class TensorPort implements AutoCloseable {
   private volatile @Nullable String lost;
   private volatile boolean ending;
   private volatile long lastSent;
-  private volatile boolean servesRegion;
+  private volatile boolean hasSubserver;
   private final ServerLink link = new ServerLink(System::nanoTime);
   private final String keys;
   private final PacketPort packets;
@@ -314,9 +314,9 @@ public final class TensorPort implements AutoCloseable {
     return new PeerId(EVALUATOR_OFFSET + worker.slot());
   }
 
-  /** The destination for the pushes of a region's workers. */
-  public static PeerId serverOf(PeerId region) {
-    return new PeerId(REGION_OFFSET + region.slot());
+  /** The destination for the pushes of a subserver's workers. */
+  public static PeerId serverOf(PeerId subserver) {
+    return new PeerId(SUBSERVER_OFFSET + subserver.slot());
   }
 
   /**
@@ -331,25 +331,25 @@ public final class TensorPort implements AutoCloseable {
     return destination >= DIRECT_OFFSET + PeerId.SERVER.slot() && destination < 2L * DIRECT_OFFSET;
   }
 
-  private static boolean isRegion(long slot) {
-    return slot == (int) slot && new PeerId((int) slot).isRegion();
+  private static boolean isSubserver(long slot) {
+    return slot == (int) slot && new PeerId((int) slot).isSubserver();
   }
 
   /**
    * Whether a frame is an answer that tells the speed of this port's link to its server. Those that
-   * a region's server gives to the workers beside it do not.
+   * a subserver gives to the workers beside it do not.
    */
   private boolean measuresLink(FrameHeader header) {
     return header.sender() == PeerId.SERVER.slot()
         && !isDirect(header.destination())
-        && (!servesRegion || isRegion(header.destination()));
+        && (!hasSubserver || isSubserver(header.destination()));
   }
 
   /** Delivers updates for {@code peer} to {@code sink}, on the channel's or the sender's thread. */
   public void register(PeerId peer, Consumer<Update> sink) {
     sinks.register(peer.slot(), sink);
-    if (peer.isRegion()) {
-      servesRegion = true;
+    if (peer.isSubserver()) {
+      hasSubserver = true;
     }
   }
 
@@ -375,8 +375,8 @@ public final class TensorPort implements AutoCloseable {
     Lease payload = payloads.packCovered(update);
     if (h.sender().isServer()) {
       // Like the pushes that are counted, those of the main server only.
-      answerBytes.addAndGet(!servesRegion || destination.isRegion() ? bytes : 0);
-    } else if ((!servesRegion || h.sender().isRegion()) && !(update instanceof DirectShare)) {
+      answerBytes.addAndGet(!hasSubserver || destination.isSubserver() ? bytes : 0);
+    } else if ((!hasSubserver || h.sender().isSubserver()) && !(update instanceof DirectShare)) {
       lastSent = bytes;
     }
     boolean local = to.equals(endpoint());
@@ -703,7 +703,7 @@ public final class TensorPort implements AutoCloseable {
         check(
             update,
             header.destination() == PeerId.SERVER.slot()
-                || isRegion(header.destination() - REGION_OFFSET));
+                || isSubserver(header.destination() - SUBSERVER_OFFSET));
         update = payloads.view(read, payloadBytes, outgoing::lease);
         if (update != null) {
           packed.add(new Way(header));

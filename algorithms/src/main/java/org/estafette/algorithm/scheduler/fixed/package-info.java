@@ -1,9 +1,8 @@
 /**
  * A roster of whole steps, and weights by fixed formulas, among them those of the published
  * methods. They serve every run without weights by agreement, behind {@link
- * org.estafette.algorithm.scheduler.Scheduler}: runs that name them, runs without tuning, and those
- * with tables, images, privacy, regions, paths, stages, a core, or merging that the user has
- * chosen.
+ * org.estafette.algorithm.scheduler.Scheduler}: runs that name them, runs without tuning, those of
+ * most extensions, and those with merging that the user has chosen.
  *
  * <p>Allowed here: the scheduler's types, pace. Not allowed: servers, peers, clocks.
  */

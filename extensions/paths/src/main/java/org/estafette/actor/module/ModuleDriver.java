@@ -113,7 +113,7 @@ public final class ModuleDriver implements ModelSource {
   }
 
   private void wake() {
-    self.tell(new ServerMessage.ModulesChanged(false));
+    self.tell(new ModulesChanged(false));
   }
 
   @Override
@@ -126,7 +126,7 @@ public final class ModuleDriver implements ModelSource {
 
   private void startPatience() {
     impatient = false;
-    timers.startSingleTimer(PATIENCE, new ServerMessage.ModulesChanged(true), exchange.patience());
+    timers.startSingleTimer(PATIENCE, new ModulesChanged(true), exchange.patience());
   }
 
   @Override
@@ -355,7 +355,7 @@ public final class ModuleDriver implements ModelSource {
   @Override
   public void on(ServerMessage message) {
     ServerDriver driver = driver();
-    if (message instanceof ServerMessage.ModulesChanged m) {
+    if (message instanceof ModulesChanged m) {
       impatient |= m.overdue();
     } else if (driver != null && servers.intact()) {
       guarded(() -> driver.on(message));

@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.estafette.actor.host.Host;
 import org.estafette.actor.protocol.HostOffer;
-import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
@@ -47,11 +46,11 @@ public final class ModuleHost {
         port.isGuest()
             ? new Host.Setup(
                 setup.key(),
-                HostPurpose.MODULES,
+                ModuleServers.PURPOSE,
                 setup.facts(),
                 offer,
                 ConfiguredModules.patienceOfGuest(setup.config()))
-            : new Host.Setup(setup.key(), HostPurpose.MODULES, setup.facts(), offer);
+            : new Host.Setup(setup.key(), ModuleServers.PURPOSE, setup.facts(), offer);
     Host host = Host.start(system, port, who, started.new Events());
     started.host.complete(host);
     var _ = host.ended().whenComplete((_, _) -> started.drop());

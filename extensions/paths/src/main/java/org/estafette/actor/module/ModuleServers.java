@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * the successor fills the servers from the newest checkpoint.
  */
 final class ModuleServers {
+  static final HostPurpose PURPOSE = new HostPurpose("modules");
+
   /** Seconds without an answer after which the run's status says so. */
   private static final int NOTICED = 3;
 
@@ -75,7 +77,7 @@ final class ModuleServers {
 
   /** Lets servers join. */
   void start() {
-    hosts.subscribe(HostPurpose.MODULES, new Events());
+    hosts.subscribe(PURPOSE, new Events());
   }
 
   /** What has happened since the last call, for users. */

@@ -18,7 +18,7 @@ import org.estafette.training.feature.paths.PathsSection;
 public final class PathNodes implements NodeExtension, ModelSource.Provider {
   @Override
   public Optional<NodeWork> insteadOfWorkers(Joining node) {
-    return node.plan().offer().modules()
+    return ModuleServerOption.NAME.equals(node.plan().offer().duty())
         ? Optional.of(node.plan().joined().host(node.run(), () -> new NodeModules(node.config())))
         : Optional.empty();
   }

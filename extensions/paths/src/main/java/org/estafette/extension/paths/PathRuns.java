@@ -34,6 +34,11 @@ public final class PathRuns implements RunExtension {
   }
 
   @Override
+  public List<String> ownKeys() {
+    return List.of("modules");
+  }
+
+  @Override
   public List<String> localServers(RunConfig config) {
     return PathsSection.localServers(config);
   }

@@ -10,7 +10,6 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import org.estafette.actor.control.PausableTimers;
-import org.estafette.actor.protocol.RegionRole;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.worker.ServerRegistration;
@@ -72,7 +71,7 @@ public final class RegionActor extends AbstractBehavior<WorkerMessage> {
             setup.config(),
             setup.port(),
             setup.facts(),
-            new RegionRole(setup.name(), true));
+            new RegionRole(setup.name(), true).text());
     run.ready(false);
     timers.startTimerWithFixedDelay(REPORT, new WorkerMessage.TimerDue(REPORT), REPORT_INTERVAL);
   }

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.protocol.RegionRole;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -97,7 +96,7 @@ public final class RegionDriver implements ModelSource {
     this.run = from.run();
     this.global = new ServerDriver(from.context(), from.pausable(), setup, workers);
     for (String name : names) {
-      regions.put(name, new Region(name, PeerId.region(regions.size())));
+      regions.put(name, new Region(name, PeerId.subserver(regions.size())));
     }
   }
 
@@ -108,7 +107,7 @@ public final class RegionDriver implements ModelSource {
 
   @Override
   public boolean admits(ServerMessage.Register m) {
-    RegionRole role = m.region();
+    RegionRole role = RegionRole.of(m);
     Region region = role == null ? null : regions.get(role.name());
     if (role == null || region == null) {
       // A node checks its region before it gets here.
@@ -134,13 +133,15 @@ public final class RegionDriver implements ModelSource {
 
   @Override
   public @Nullable PeerId slot(ServerMessage.Register m) {
-    return Objects.requireNonNull(m.region()).server() ? Objects.requireNonNull(admitted).id : null;
+    return Objects.requireNonNull(RegionRole.of(m)).server()
+        ? Objects.requireNonNull(admitted).id
+        : null;
   }
 
   @Override
   public void welcome(RegisteredWorker worker) {
     Region region = Objects.requireNonNull(admitted);
-    if (worker.id().isRegion()) {
+    if (worker.id().isSubserver()) {
       global.welcome(worker);
       return;
     }
@@ -164,7 +165,7 @@ public final class RegionDriver implements ModelSource {
 
   @Override
   public void joined(RegisteredWorker worker) {
-    if (!worker.id().isRegion()) {
+    if (!worker.id().isSubserver()) {
       setup.log().monitor().decided(now(), new Decision.Joined(worker.id(), worker.incarnation()));
     }
   }
@@ -273,8 +274,8 @@ public final class RegionDriver implements ModelSource {
   @Override
   public void on(ServerMessage message) {
     switch (message) {
-      case ServerMessage.PullRequest m when !new PeerId(m.slot()).isRegion() -> forward(m);
-      case ServerMessage.RegionReport m -> record(m);
+      case ServerMessage.PullRequest m when !new PeerId(m.slot()).isSubserver() -> forward(m);
+      case RegionReport m -> record(m);
       case ServerMessage.Deliver m when m.update() instanceof PseudoGradient push -> {
         regions.values().forEach(r -> r.pushed |= r.id.equals(push.header().sender()));
         global.on(m);
@@ -309,13 +310,13 @@ public final class RegionDriver implements ModelSource {
     }
   }
 
-  private void record(ServerMessage.RegionReport m) {
+  private void record(RegionReport m) {
     Region region =
         regions.values().stream().filter(r -> r.id.slot() == m.slot()).findFirst().orElse(null);
     if (region == null || !workers.holds(region.id, m.incarnation())) {
       return;
     }
-    for (ServerMessage.RegionPush p : m.pushes()) {
+    for (RegionReport.Push p : m.pushes()) {
       RegisteredWorker worker = region.members.get(new PeerId(p.worker()));
       if (worker == null) {
         continue;
@@ -334,7 +335,7 @@ public final class RegionDriver implements ModelSource {
                 new Decision.Applied(h, report, Math.max(0, p.staleness()), p.weight(), 0, false));
       }
     }
-    for (ServerMessage.RegionNote note : m.notes()) {
+    for (RegionReport.Note note : m.notes()) {
       PeerId worker = new PeerId(note.worker());
       if (region.members.containsKey(worker)) {
         setup
@@ -376,7 +377,7 @@ public final class RegionDriver implements ModelSource {
   @Override
   public Reply release(ServerMessage.ReleaseWorker request) {
     PeerId worker = PeerId.named(request.worker()).orElse(null);
-    return worker == null || worker.isRegion()
+    return worker == null || worker.isSubserver()
         ? global.release(request)
         : new Reply.Conflict(
             worker

@@ -87,7 +87,7 @@ final class RegionExchange implements AutoCloseable {
           setup.key(),
           encoder.encoding());
     }
-    this.server = setup.regions().inCluster(setup.run(), self.region(), timeout(), encoder);
+    this.server = setup.regions().inCluster(setup.run(), self.subserver(), timeout(), encoder);
     this.reports = new RegionReports(self, registered.incarnation());
   }
 
@@ -208,7 +208,7 @@ final class RegionExchange implements AutoCloseable {
 
   /** Tells the run what has happened in the region since the last report. */
   void report() {
-    ServerMessage.RegionReport report = reports.take();
+    RegionReport report = reports.take();
     if (report != null) {
       run.tell(report);
     }

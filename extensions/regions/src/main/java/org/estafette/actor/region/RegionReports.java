@@ -21,8 +21,8 @@ final class RegionReports {
 
   private final PeerId region;
   private final int incarnation;
-  private final List<ServerMessage.RegionPush> pushes = new ArrayList<>();
-  private final List<ServerMessage.RegionNote> notes = new ArrayList<>();
+  private final List<RegionReport.Push> pushes = new ArrayList<>();
+  private final List<RegionReport.Note> notes = new ArrayList<>();
 
   /** What the region has not pushed yet. */
   private ServerMessage.OpenRound open = new ServerMessage.OpenRound(1, 0, 0, Double.NaN, 0);
@@ -38,7 +38,7 @@ final class RegionReports {
         Header h = a.header();
         RoundReport r = a.report();
         pushes.add(
-            new ServerMessage.RegionPush(
+            new RegionReport.Push(
                 h.sender().slot(),
                 h.round(),
                 r.steps(),
@@ -59,7 +59,7 @@ final class RegionReports {
       }
       case Decision.Refused r ->
           pushes.add(
-              new ServerMessage.RegionPush(
+              new RegionReport.Push(
                   r.header().sender().slot(),
                   r.header().round(),
                   0,
@@ -78,7 +78,7 @@ final class RegionReports {
   }
 
   private void note(PeerId worker, Metric.WorkerEvent event) {
-    notes.add(new ServerMessage.RegionNote(worker.slot(), event.kind(), event.reason()));
+    notes.add(new RegionReport.Note(worker.slot(), event.kind(), event.reason()));
   }
 
   /** The region has pushed that round, for the first time or again. */
@@ -93,13 +93,12 @@ final class RegionReports {
   }
 
   /** All since the last report; null if there is nothing. */
-  ServerMessage.@Nullable RegionReport take() {
+  @Nullable RegionReport take() {
     if (pushes.isEmpty() && notes.isEmpty()) {
       return null;
     }
     var report =
-        new ServerMessage.RegionReport(
-            region.slot(), incarnation, List.copyOf(pushes), List.copyOf(notes), open);
+        new RegionReport(region.slot(), incarnation, List.copyOf(pushes), List.copyOf(notes), open);
     pushes.clear();
     notes.clear();
     return report;

@@ -14,6 +14,7 @@ import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.region.AfterWorkers;
 import org.estafette.actor.region.RegionActor;
 import org.estafette.actor.region.RegionDriver;
+import org.estafette.actor.region.RegionRole;
 import org.estafette.actor.region.RegionSetup;
 import org.estafette.actor.server.ModelSource;
 import org.estafette.actor.worker.WorkerSetup;
@@ -133,8 +134,13 @@ public final class RegionRuns
     if (name.isEmpty()) {
       return worker;
     }
-    PeerId server = TensorPort.serverOf(PeerId.region(regions.names().indexOf(name)));
-    return worker.in(name, participant -> new RegionWorker(participant, server));
+    PeerId server = TensorPort.serverOf(PeerId.subserver(regions.names().indexOf(name)));
+    return worker.behind(
+        new WorkerSetup.Subserver(
+            new RegionRole(name, false).text(),
+            "its region has lost its server",
+            participant -> new RegionWorker(participant, server)),
+        "in " + name);
   }
 
   @Override

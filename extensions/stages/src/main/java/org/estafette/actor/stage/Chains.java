@@ -24,6 +24,8 @@ import org.estafette.training.transport.TensorPort;
  * their stages on the hosts. Thread-safe.
  */
 public final class Chains {
+  static final HostPurpose PURPOSE = new HostPurpose("stage");
+
   /** By the id of their chain. Packets reach them without waiting for the actor. */
   final Map<Long, DriverLink> drivers = new ConcurrentHashMap<>();
 
@@ -61,7 +63,7 @@ public final class Chains {
     // Placing the layers of a large model may take a while.
     ActorRef<ChainsActor.Message> actor =
         parent.spawn(ChainsActor.create(this, setup), "chains", DispatcherSelector.blocking());
-    setup.hosts().subscribe(HostPurpose.STAGE, new Forwarder(actor, setup.hosts()));
+    setup.hosts().subscribe(PURPOSE, new Forwarder(actor, setup.hosts()));
   }
 
   private final class Forwarder implements Hosts.Listener {

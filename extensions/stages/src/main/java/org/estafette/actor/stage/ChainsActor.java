@@ -423,7 +423,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
                 ChainLines.facts(chain),
                 listener)
             .training(encoder -> stages.newTrainer(chain.plan, chain.number, encoder, chain.link));
-    hosts.addChain(chain.key());
+    hosts.addHostedWorker(chain.key());
     chain.worker = WorkerSpawner.start(getContext(), worker, chain.key() + "-" + chain.plan.id());
     getContext().watch(chain.worker);
   }

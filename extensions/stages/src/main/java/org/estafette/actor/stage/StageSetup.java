@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.estafette.actor.host.Host;
 import org.estafette.actor.protocol.HostOffer;
-import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.worker.WorkerListener;
 import org.estafette.notice.Notice;
@@ -33,10 +32,10 @@ public record StageSetup(
   /** A guest's host outlasts its link, whereas a member starts a new one when it rejoins. */
   Host.Setup host() {
     HostOffer offer = new HostOffer(parts.memory(), parts.speed());
-    Host.Setup usual = new Host.Setup(key, HostPurpose.STAGE, facts, offer);
+    Host.Setup usual = new Host.Setup(key, Chains.PURPOSE, facts, offer);
     Duration rejoin = parts.config().network().cluster().rejoinWithin();
     return port.isGuest() && rejoin.compareTo(usual.patience()) > 0
-        ? new Host.Setup(key, HostPurpose.STAGE, facts, offer, rejoin)
+        ? new Host.Setup(key, Chains.PURPOSE, facts, offer, rejoin)
         : usual;
   }
 }

@@ -13,7 +13,7 @@ import org.estafette.training.feature.stages.parts.ChainSettings;
 public final class StageNodes implements NodeExtension {
   @Override
   public Optional<NodeWork> insteadOfWorkers(Joining node) {
-    return node.plan().offer().modules() ? Optional.empty() : stage(node).ifNeeded();
+    return node.plan().offer().duty() != null ? Optional.empty() : stage(node).ifNeeded();
   }
 
   @Override

@@ -77,6 +77,11 @@ public final class StageRuns implements RunExtension, DividedWorkers.Provider {
   }
 
   @Override
+  public List<String> ownKeys() {
+    return List.of("chain");
+  }
+
+  @Override
   public List<String> optionsOfWorker(RunConfig config, int worker) {
     return List.of("--stages", "1");
   }

@@ -29,8 +29,6 @@ import org.estafette.training.config.section.ScheduleSection;
 /**
  * What tuning chooses: Muon, few local steps, pushes that weigh by speed, and compression where the
  * link is slow. The first rule that applies to an open key fills it, and later rules see its value.
- *
- * <p>Regions that seldom meet end at a higher loss, so each exchanges about 64 times in a run.
  */
 public final class TuningRules {
 

@@ -2,7 +2,7 @@ package org.estafette.training.feature.regions;
 
 import static org.estafette.training.plan.Capability.BUILT_IN_SERVER;
 import static org.estafette.training.plan.Capability.EACH_STEP_ONCE;
-import static org.estafette.training.plan.Capability.NO_REGIONS;
+import static org.estafette.training.plan.Capability.NO_SUBSERVERS;
 import static org.estafette.training.plan.Capability.OWN_SHARDS;
 import static org.estafette.training.plan.Capability.SERVER;
 import static org.estafette.training.plan.Capability.SINGLE_SERVER;
@@ -26,7 +26,8 @@ public enum RegionChoice implements Choice {
       Terms.of(EXCHANGE, "regions")
           .asked(config -> RegionsSection.of(config).setting(), "no --regions")
           .offers(SERVER)
-          .lacks("workers exchange only with the server of their region", SINGLE_SERVER, NO_REGIONS)
+          .lacks(
+              "workers exchange only with the server of their region", SINGLE_SERVER, NO_SUBSERVERS)
           .lacks("a region's server holds a single model, and passes it on whole", BUILT_IN_SERVER)
           .lacks("no server of a region waits for a round", SYNCHRONOUS_ROUNDS)
           .lacks(

@@ -118,8 +118,8 @@ public record RegionsSection(
   public static RegionsSection read(SectionReader v) {
     int workers = v.get(WorkersSection.COUNT);
     List<String> names = v.get(NAMES);
-    if (Set.copyOf(names).size() < names.size() || names.size() > PeerId.MAX_REGIONS) {
-      throw v.invalid(NAMES, "different names, and at most " + PeerId.MAX_REGIONS);
+    if (Set.copyOf(names).size() < names.size() || names.size() > PeerId.MAX_SUBSERVERS) {
+      throw v.invalid(NAMES, "different names, and at most " + PeerId.MAX_SUBSERVERS);
     }
     boolean servers = v.get(SERVERS);
     boolean async = v.get(RunKeys.STRATEGY).equals("async");

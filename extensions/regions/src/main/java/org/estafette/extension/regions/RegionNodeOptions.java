@@ -1,12 +1,18 @@
-package org.estafette.cli.node;
+package org.estafette.extension.regions;
 
+import com.google.auto.service.AutoService;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.estafette.cli.options.OptionProvider;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options with which a node names its region. */
-final class RegionOptions {
+@AutoService(OptionProvider.OfNode.class)
+public final class RegionNodeOptions implements OptionProvider.OfNode {
   @Option(
       names = "--region",
       paramLabel = "NAME",
@@ -20,11 +26,37 @@ final class RegionOptions {
           "As --region, and this node is the region's server, or stands by if there is one.")
   @Nullable String server;
 
-  boolean given() {
+  private boolean given() {
     return member != null || server != null;
   }
 
-  Settings settings() {
+  @Override
+  public void checkWithoutWorkers(String option) {
+    if (given()) {
+      throw new ConfigException(
+          option
+              + " with a region (expected none: such a node has no workers); a second node with"
+              + " --region-server stands by for a region's server");
+    }
+  }
+
+  @Override
+  public Optional<String> notWhenPaired() {
+    return given() ? Optional.of("a region") : Optional.empty();
+  }
+
+  @Override
+  public Map<String, String> keys() {
+    return Map.of("--region", "regions.join");
+  }
+
+  @Override
+  public List<String> examples(String command) {
+    return List.of("  estafette node --join est1... --region-server us");
+  }
+
+  @Override
+  public Settings settings() {
     if (member != null && server != null && !member.equals(server)) {
       throw new ConfigException(
           "--region "
