@@ -130,11 +130,11 @@ final class Rules {
           "feature.core",
           "feature.paths",
           "feature.regions",
-          "feature.stages",
           "run",
           "feature.privacy",
           "validation",
           "files",
+          "feature.stages",
           "transport",
           // Runs in virtual time.
           "simulation",

@@ -31,7 +31,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.PortPlan;
-import org.estafette.training.memory.LocalStages;
+import org.estafette.training.memory.LocalHosts;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.RunView;
@@ -74,7 +74,7 @@ public final class Coordinator extends Role implements AutoCloseable {
    * @param checkpoints of the run
    * @param resume state to resume from, whose vectors the run takes over; null for a new run
    * @param localWorkers workers in this JVM; unless it is 0, the parts' {@linkplain
-   *     RunParts#localStages stages} take their place
+   *     RunParts#localHosts hosts} take their place
    * @param moreWorkers workers expected from other JVMs
    * @param origin name and folder of the run
    */
@@ -88,13 +88,13 @@ public final class Coordinator extends Role implements AutoCloseable {
       int moreWorkers,
       Origin origin) {
 
-    private Optional<LocalStages> stages() {
-      return parts.localStages().filter(_ -> localWorkers > 0);
+    private Optional<LocalHosts> hosts() {
+      return parts.localHosts().filter(_ -> localWorkers > 0);
     }
 
     /** Those in this JVM that hold the whole model. */
     private int wholeWorkers() {
-      return stages().isPresent() ? 0 : localWorkers;
+      return hosts().isPresent() ? 0 : localWorkers;
     }
   }
 
@@ -251,9 +251,10 @@ public final class Coordinator extends Role implements AutoCloseable {
     }
     endedWorkers++;
     anyFailed |= worker instanceof ChildFailed;
-    if (plan.stages().isPresent()) {
-      if (endedWorkers == plan.stages().get().hosts() && !othersHaveLayers()) {
-        stop(new RunEnd.Other("all stages have ended; see the log for why"));
+    LocalHosts hosts = plan.hosts().orElse(null);
+    if (hosts != null) {
+      if (endedWorkers == hosts.count() && !othersHaveHosts()) {
+        stop(new RunEnd.Other("all " + hosts.noun() + "s have ended; see the log for why"));
       }
     } else if (endedWorkers == plan.localWorkers() && plan.moreWorkers() == 0) {
       // A user's training process may simply have run out of data.
@@ -265,7 +266,7 @@ public final class Coordinator extends Role implements AutoCloseable {
   }
 
   /** Or may come to have some. */
-  private boolean othersHaveLayers() {
+  private boolean othersHaveHosts() {
     return plan.parts().config().network().gateway().open()
         || server.hosts.all().stream().anyMatch(host -> !host.key().startsWith("local-"));
   }

@@ -13,7 +13,7 @@ import org.estafette.training.config.rule.Known;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.machine.WorkerChoice;
-import org.estafette.training.memory.LocalStages;
+import org.estafette.training.memory.LocalHosts;
 import org.estafette.training.memory.MachinePlan;
 import org.estafette.training.memory.Placement;
 import org.estafette.training.memory.Saving;
@@ -48,7 +48,7 @@ public final class MachineSetup {
   private final Request found;
   private boolean local;
   private @Nullable WorkerChoice choice;
-  private @Nullable LocalStages stages;
+  private @Nullable LocalHosts hosts;
   private OpenedRun run;
 
   /**
@@ -86,9 +86,9 @@ public final class MachineSetup {
     return local;
   }
 
-  /** The stages that this machine starts in place of workers, once the run is {@link #fit}. */
-  public @Nullable LocalStages stages() {
-    return stages;
+  /** The hosts that this machine starts in place of workers, once the run is {@link #fit}. */
+  public @Nullable LocalHosts hosts() {
+    return hosts;
   }
 
   /** Goes on with this version of the run. */
@@ -96,7 +96,7 @@ public final class MachineSetup {
     run = other;
   }
 
-  /** The worker of a chain is here, wherever its stages are. */
+  /** The worker of a divided model is here, wherever its hosts are. */
   private boolean hasWorkers() {
     return local || EngineKind.of(asked).dividesModel();
   }
@@ -113,7 +113,7 @@ public final class MachineSetup {
     int workers = choice == null ? asked.workers().count() : choice.count();
     String reason = choice == null ? "" : choice.reason();
     if (reason.isEmpty() && workers != asked.workers().count()) {
-      reason = "one for each chain of stages, or for each device that PyTorch computes on";
+      reason = "one for each divided model, or for each device that PyTorch computes on";
     }
     Known.Layout layout =
         !local
@@ -181,7 +181,7 @@ public final class MachineSetup {
                   inputs,
                   machine,
                   digest ? BaseSettings.digest(inputs.plan().config()) : Settings.NONE);
-          stages = machine.stages().orElse(null);
+          hosts = machine.hosts().orElse(null);
           run =
               digest || !start.request().isNew()
                   ? checked(parts, once)

@@ -176,25 +176,16 @@ public record OpenedRun(
       throws UnreadableDataException {
     Consumer<Notice> once = Notices.once(notices);
     FittedInputs.Opener opener =
-        FittedInputs.orFlushed(
+        FittedInputs.orLeaner(
             device -> on(device).openInputs(progress, once),
-            device -> flushed().on(device).openInputs(progress, once),
+            leaner -> device -> retuned(leaner).on(device).openInputs(progress, once),
             placement);
     return FittedInputs.open(opener, placement, false);
   }
 
-  /** The source gets the schedule, so that tuning chooses what goes with it. */
-  private OpenedRun flushed() {
-    return fresh(
-        config,
-        out,
-        (first, data, found) -> {
-          Settings leaner = found;
-          for (RunExtension extension : Extensions.all(RunExtension.class)) {
-            leaner = extension.leaner(leaner);
-          }
-          return source.read(first, data, leaner);
-        });
+  /** The source gets the settings, so that tuning chooses what goes with them. */
+  private OpenedRun retuned(Settings leaner) {
+    return fresh(config, out, (first, data, found) -> source.read(first, data, leaner.over(found)));
   }
 
   private OpenedRun on(UnaryOperator<RunConfig> device) {

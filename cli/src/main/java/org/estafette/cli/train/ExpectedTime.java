@@ -102,8 +102,9 @@ final class ExpectedTime {
   }
 
   private static Optional<String> obstacle(RunParts parts) {
-    if (parts.localStages().isPresent() || parts.plan().engine().dividesModel()) {
-      return Optional.of("it depends on the machines and links of the stages");
+    if (parts.localHosts().isPresent()) {
+      return Optional.of(
+          "it depends on the machines and links of the " + parts.localHosts().get().noun() + "s");
     }
     if (workers(parts) == 0) {
       return Optional.of("no worker trains on this machine");

@@ -29,7 +29,7 @@ import org.estafette.training.checkpoint.HeartbeatFile;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.memory.LocalStages;
+import org.estafette.training.memory.LocalHosts;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.security.OwnKeys;
 import org.estafette.training.transport.ChannelSettings;
@@ -46,7 +46,7 @@ final class LauncherProcess {
   /**
    * Returns when the run has ended.
    *
-   * @param stages that take the place of the run's workers; null if there are none
+   * @param hosts that take the place of the run's workers; null if there are none
    * @param launch with the number of standby processes besides the one with the server
    * @param program the user's training program; empty if workers train in their JVM
    * @param repeated as {@link TrainCommand#repeated}
@@ -54,7 +54,7 @@ final class LauncherProcess {
    */
   static int start(
       OpenedRun run,
-      @Nullable LocalStages stages,
+      @Nullable LocalHosts hosts,
       Launch launch,
       boolean nodesOnly,
       List<String> program,
@@ -73,7 +73,7 @@ final class LauncherProcess {
       launch.write(folder);
       status =
           start(
-              folder, config, stages, standby, nodesOnly, program, repeated, plain, json, verbose,
+              folder, config, hosts, standby, nodesOnly, program, repeated, plain, json, verbose,
               out);
       return status;
     } finally {
@@ -86,7 +86,7 @@ final class LauncherProcess {
   private static int start(
       RunFolder folder,
       RunConfig recorded,
-      @Nullable LocalStages stages,
+      @Nullable LocalHosts hosts,
       int standby,
       boolean nodesOnly,
       List<String> program,
@@ -130,7 +130,7 @@ final class LauncherProcess {
           run -> JoinLines.of(node.address(), run, folder, config).forEach(out::println));
       servers.start(standby);
       if (!nodesOnly) {
-        workers.start(stages);
+        workers.start(hosts);
       }
       int status = await(servers, node, driver, folder, out);
       workers.stopRestarting();

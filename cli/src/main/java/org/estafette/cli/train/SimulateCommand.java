@@ -85,9 +85,7 @@ public final class SimulateCommand implements Callable<Integer> {
             Notice.caution("no effect in this run: paths.servers (needs `estafette train`)")
                 .indented());
       }
-      if (parts.plan().engine().dividesModel()) {
-        parts.stages().orElseThrow().caution().ifPresent(Notices.printer(out));
-      }
+      parts.cautions().forEach(Notices.printer(out));
       parts.threads().divide(0); // The workers take turns.
       RunFolder folder = run.checked(parts, Notices.printer(out)).begin();
       try {

@@ -403,7 +403,7 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
     if (standby != null) {
       return LauncherProcess.start(
           program.given() ? probeModel(run, out) : settled(setup, out),
-          setup.stages(),
+          setup.hosts(),
           launch(),
           nodesOnly,
           program.command,
@@ -688,7 +688,7 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
           }
         });
         if (processes && !nodesOnly) {
-          children.start(parts.localStages().orElse(null));
+          children.start(parts.localHosts().orElse(null));
         }
         ended =
             ProgressPrinter.await(coordinator.result(), display, run.monitor(), coordinator.view());

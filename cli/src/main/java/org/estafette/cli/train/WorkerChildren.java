@@ -21,14 +21,14 @@ import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.machine.ConfiguredThreads;
-import org.estafette.training.memory.LocalStages;
+import org.estafette.training.memory.LocalHosts;
 import org.estafette.training.run.RunExtension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one JVM for each worker, or for each stage, and for each module server. A worker that dies
- * is restarted with the same key, so that its replacement gets its slot. After repeated failures
- * the delay before a restart grows.
+ * Runs one JVM for each worker, or for each host in their place, and for each server of an
+ * extension. A worker that dies is restarted with the same key, so that its replacement gets its
+ * slot. After repeated failures the delay before a restart grows.
  */
 final class WorkerChildren implements AutoCloseable {
   /** Starts in a row that a process must have refused before it counts as unable to start. */
@@ -42,9 +42,9 @@ final class WorkerChildren implements AutoCloseable {
   private final ObjIntConsumer<String> died;
   private final Supervisor supervisor = new Supervisor();
   private final Set<Integer> unable = new HashSet<>();
-  private @Nullable LocalStages stages;
+  private @Nullable LocalHosts hosts;
 
-  /** The children from this index on are module servers. */
+  /** The children from this index on are servers of extensions. */
   private int firstServer;
 
   private List<String> shownCause = List.of();
@@ -84,12 +84,12 @@ final class WorkerChildren implements AutoCloseable {
   }
 
   /**
-   * @param local the stages that take the place of the run's workers; null if there are none
+   * @param local the hosts that take the place of the run's workers; null if there are none
    */
-  void start(@Nullable LocalStages local) throws IOException {
+  void start(@Nullable LocalHosts local) throws IOException {
     Extensions.all(RunExtension.class).forEach(extension -> extension.checkLocal(config));
-    stages = local;
-    firstServer = local == null ? config.workers().count() : local.hosts();
+    hosts = local;
+    firstServer = local == null ? config.workers().count() : local.count();
     for (int i = 0; i < firstServer + servers().size(); i++) {
       start(i, 0);
     }
@@ -107,10 +107,10 @@ final class WorkerChildren implements AutoCloseable {
   }
 
   private String key(int index) {
-    return index < firstServer ? "process-" + index : servers().get(index - firstServer);
+    return index < firstServer ? "process-" + index : servers().get(index - firstServer).key();
   }
 
-  private List<String> servers() {
+  private List<RunExtension.Server> servers() {
     return Extensions.all(RunExtension.class).stream()
         .flatMap(extension -> extension.localServers(config).stream())
         .toList();
@@ -161,7 +161,7 @@ final class WorkerChildren implements AutoCloseable {
     } else {
       unable.remove(index);
     }
-    // Module servers alone train nothing, and the workers wait for them.
+    // Servers alone train nothing, and the workers wait for them.
     long workers = Math.max(1, supervisor.expected() - servers().size());
     if (unable.size() >= workers || unable.stream().anyMatch(i -> i >= firstServer)) {
       noneAble.run();
@@ -211,8 +211,9 @@ final class WorkerChildren implements AutoCloseable {
             "history.folder=" + logs.resolveSibling("history").toAbsolutePath()));
     command.addAll(ChildJvm.clusterOptions(config));
     if (index >= firstServer) {
+      command.addAll(servers().get(index - firstServer).options());
       // It may have to wait for a large checkpoint, and ends with this process in any case.
-      command.addAll(List.of("--modules", "--set", "cluster.leave-within=1h"));
+      command.addAll(List.of("--set", "cluster.leave-within=1h"));
       return command;
     }
     // A node takes no folder from its coordinator, and these share the run's tokenized text.
@@ -221,8 +222,8 @@ final class WorkerChildren implements AutoCloseable {
       command.addAll(List.of("--set", key + "=" + ConfigUtil.quoteString(folder)));
     }
     command.addAll(List.of("--set", "files.cache-size=" + config.network().files().cacheSize()));
-    if (stages != null) {
-      new TreeMap<>(stages.settings())
+    if (hosts != null) {
+      new TreeMap<>(hosts.settingsOfProcess())
           .forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
       List<String> devices = Devices.named(config.device().names());
       command.addAll(List.of("--device", devices.get(index % devices.size())));

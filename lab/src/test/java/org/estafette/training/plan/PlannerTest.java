@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.feature.stages.parts.StageChoice;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -144,12 +145,13 @@ final class PlannerTest {
   @Test
   void stagesThatWereNotAskedForShouldOnlyBeRuledOut() {
     Facts model = Facts.NONE.with(new Facts.Model(true, 4, false));
-    assertThat(Planner.plan(config(), model).allowsChains()).isTrue();
-    assertThat(Planner.plan(config("strategy", "gossip"), model).allowsChains()).isFalse();
-    assertThat(Planner.plan(config("stages.count", "1"), model).allowsChains()).isFalse();
+    assertThat(StageChoice.isAllowedIn(Planner.plan(config(), model))).isTrue();
+    assertThat(StageChoice.isAllowedIn(Planner.plan(config("strategy", "gossip"), model)))
+        .isFalse();
+    assertThat(StageChoice.isAllowedIn(Planner.plan(config("stages.count", "1"), model))).isFalse();
     assertThat(
-            Planner.plan(config(), Facts.NONE.with(new Facts.Model(false, 0, false)))
-                .allowsChains())
+            StageChoice.isAllowedIn(
+                Planner.plan(config(), Facts.NONE.with(new Facts.Model(false, 0, false)))))
         .isFalse();
   }
 

@@ -35,7 +35,8 @@ import org.estafette.training.config.reference.Resumed;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
-import org.estafette.training.feature.stages.StageFacts;
+import org.estafette.training.feature.stages.parts.ConfiguredStages;
+import org.estafette.training.feature.stages.parts.StageFacts;
 import org.estafette.training.feature.stages.parts.StageParts;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.machine.EngineChoice;
@@ -150,7 +151,7 @@ final class EngineChoiceTest {
           parts.engine().facts().get("device"),
           fitted.machine().workers(),
           parts.config(),
-          parts.stages().isPresent(),
+          ConfiguredStages.find(parts).isPresent(),
           fitted.machine().memory().need());
     }
   }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.cache.Cache;
 import org.estafette.cache.NoRoomException;
@@ -66,8 +67,15 @@ final class FileCache {
    * @throws ConfigException if they do not fit; then nothing was removed
    */
   Runnable reserve(List<ListedPart> parts, Consumer<Notice> notices) throws IOException {
+    return reserve(parts, FileCache::about, notices);
+  }
+
+  /** The same for parts that the cache lists under other words. */
+  Runnable reserve(
+      List<ListedPart> parts, Function<ListedPart, String> about, Consumer<Notice> notices)
+      throws IOException {
     try {
-      return cache.reserve(claims(parts), notices);
+      return cache.reserve(claims(parts, about), notices);
     } catch (IOException e) {
       throw refusal(e);
     }
@@ -76,22 +84,20 @@ final class FileCache {
   /** Refuses what {@link #reserve} would refuse, but removes nothing. */
   void checkRoom(List<ListedPart> parts, Consumer<Notice> notices) throws IOException {
     try {
-      cache.checkRoom(claims(parts), notices);
+      cache.checkRoom(claims(parts, FileCache::about), notices);
     } catch (IOException e) {
       throw refusal(e);
     }
   }
 
-  private List<Cache.Claim> claims(List<ListedPart> parts) {
+  private List<Cache.Claim> claims(List<ListedPart> parts, Function<ListedPart, String> about) {
     return parts.stream()
-        .map(part -> new Cache.Claim(entry(part).entry(), part.bytes(), about(part)))
+        .map(part -> new Cache.Claim(entry(part).entry(), part.bytes(), about.apply(part)))
         .toList();
   }
 
   private static String about(ListedPart listed) {
-    if (listed.name().equals(StageFiles.LAYER)) {
-      return "a stage's " + StageFiles.layerOf(listed.files().getFirst().name());
-    }
+
     return Stream.of(Part.values())
         .filter(part -> part.key.equals(listed.key()))
         .map(part -> "a run's " + part.label + (part.isData() ? ", " + listed.name() : ""))

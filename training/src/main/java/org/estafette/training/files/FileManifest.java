@@ -19,7 +19,7 @@ public final class FileManifest {
   public static final int MAX_BYTES = 32 << 20;
 
   /** The most files of one part. */
-  static final int MAX_FILES = 100_000;
+  public static final int MAX_FILES = 100_000;
 
   private static final int MAX_PARTS = 128;
   private static final int MAX_MESSAGE = 300;

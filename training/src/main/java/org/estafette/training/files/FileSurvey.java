@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.cache.Sizes;
 import org.estafette.format.chat.VisibleText;
@@ -13,9 +14,9 @@ import org.estafette.format.download.Retries;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Sha256;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.files.FilePlan.Step;
-import org.estafette.training.plan.EngineKind;
 
 /** Says what a join would use, fetch or miss, and tries the fetching on a little of each part. */
 public final class FileSurvey {
@@ -38,9 +39,9 @@ public final class FileSurvey {
    * @param notices is told of what takes long
    */
   public static List<Finding> of(RunConfig config, FileSource source, Consumer<Notice> notices) {
-    if (EngineKind.of(config).dividesModel()) {
-      return List.of(
-          new Finding(true, "a stage needs no data, and fetches its layers when it is given some"));
+    Optional<String> needless = Extensions.first(FileExtension.class, e -> e.whyNoFiles(config));
+    if (needless.isPresent()) {
+      return List.of(new Finding(true, needless.get()));
     }
     return of(config, source, FileCache.ofUser(config.network().files().cacheSize()), notices);
   }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  *
  * @param name its path below the part's folder, with slashes; empty if the part is this file
  */
-record ListedFile(String name, long size, String sha256) {
+public record ListedFile(String name, long size, String sha256) {
   /** Far more than a disk holds, and small enough that no sum of sizes overflows. */
   static final long MAX_SIZE = 1L << 45;
 
@@ -16,7 +16,7 @@ record ListedFile(String name, long size, String sha256) {
   private static final int MAX_NAME_BYTES = 255;
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
-  ListedFile {
+  public ListedFile {
     if (size < 0 || size > MAX_SIZE) {
       throw new IllegalArgumentException("size " + size + " (expected 0 to " + MAX_SIZE + ")");
     }
@@ -43,7 +43,7 @@ record ListedFile(String name, long size, String sha256) {
   }
 
   /** Whether a text can only mean an entry of a folder. */
-  static boolean isName(String name) {
+  public static boolean isName(String name) {
     return !name.isEmpty()
         && !name.equals(".")
         && !name.equals("..")

@@ -33,9 +33,9 @@ import org.estafette.format.data.folder.ZipScanner;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Secrets;
-import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feed.RunData;
 import org.estafette.training.files.ListedPart.Offer;
 import org.estafette.training.record.RunFolder;
@@ -72,7 +72,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private final RunData data;
   private final String tokens;
   private final RunFolder folder;
-  private final ServedStages stages;
+  private final List<FileExtension.Served> extras;
   private final ServedMemory memory;
 
   /** Null if the files of the data are served as they are. */
@@ -96,10 +96,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
    * @param folder the run's, of which nothing is served as data
    */
   public static ServedFiles of(RunParts parts, Path folder) {
-    ServedStages stages =
-        new ServedStages(
-            () -> parts.stages().map(Pipeline::facts),
-            () -> parts.stages().flatMap(Pipeline::base));
+
     ServedFiles files =
         new ServedFiles(
             parts.config(),
@@ -107,8 +104,8 @@ public final class ServedFiles implements FileSource, AutoCloseable {
             RunData.of(parts.feed()),
             parts.dataset(),
             folder,
-            stages,
-            new ServedMemory(() -> Optional.of(parts.leastMemory().get())));
+            Extensions.all(FileExtension.class).stream().map(e -> e.serve(parts)).toList(),
+            new ServedMemory(() -> Optional.of(parts.leastMemory())));
     if (parts.dataset() instanceof StreamedText text
         && text.corpus() instanceof StreamedCorpus corpus) {
       files.blocks =
@@ -127,7 +124,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
       RunData data,
       @Nullable Dataset opened,
       Path folder,
-      ServedStages stages,
+      List<FileExtension.Served> extras,
       ServedMemory memory) {
     this.memory = memory;
     this.folder = new RunFolder(folder);
@@ -137,7 +134,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     if (!this.tokens.isEmpty()) {
       stamps.add(Stamps.ofTokens(tokens));
     }
-    this.stages = stages;
+    this.extras = extras;
 
     this.config = config;
     this.data = data;
@@ -246,9 +243,11 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     if (block != null) {
       return block;
     }
-    InputStream ofStages = stages.open(sha256, from);
-    if (ofStages != null) {
-      return ofStages;
+    for (FileExtension.Served extra : extras) {
+      InputStream own = extra.open(sha256, from);
+      if (own != null) {
+        return own;
+      }
     }
     Index ready = await();
     if (ready == null) {
@@ -486,7 +485,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   /** Stops computing digests. */
   @Override
   public synchronized void close() {
-    stages.close();
+    extras.forEach(FileExtension.Served::close);
     if (samples != null) {
       samples.close();
     }

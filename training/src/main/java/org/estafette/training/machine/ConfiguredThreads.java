@@ -9,7 +9,8 @@ public final class ConfiguredThreads {
   private final Processors config;
   private volatile WorkerChoice workers = new WorkerChoice(0, "");
   private volatile int each = 1;
-  private volatile int stages;
+  private volatile int hosts;
+  private volatile String noun = "";
 
   public ConfiguredThreads(Processors config) {
     this.config = config;
@@ -37,11 +38,16 @@ public final class ConfiguredThreads {
     ComputeThreads.setDefault(config.threadsOfAll(workers, processors()));
   }
 
-  /** The same for stages, which take the place of workers. */
-  public void divideAmongStages(int hosts) {
+  /**
+   * The same for hosts that take the place of workers.
+   *
+   * @param noun what users call one of them
+   */
+  public void divideAmong(int hosts, String noun) {
     divide(hosts);
     this.workers = new WorkerChoice(0, "");
-    this.stages = hosts;
+    this.noun = noun;
+    this.hosts = hosts;
   }
 
   public static String inWords(int threads) {
@@ -61,8 +67,8 @@ public final class ConfiguredThreads {
   /** The division, for users. */
   public String describe() {
     String threads = inWords(each);
-    if (stages > 0) {
-      return stages == 1 ? "1 stage with " + threads : stages + " stages with " + threads + " each";
+    if (hosts > 0) {
+      return hosts + " " + noun + (hosts == 1 ? " with " + threads : "s with " + threads + " each");
     }
     String division =
         switch (workers()) {

@@ -15,7 +15,7 @@ public final class DeviceCosts {
   /** An allowance for what the driver takes of a GPU for each further process that uses it. */
   public static final long PROCESS = 500_000_000;
 
-  /** More than a trainer, a validation or a stage allocates. */
+  /** More than a trainer or a validation allocates. */
   private static final int ARENAS = 4;
 
   private final int element;

@@ -24,8 +24,8 @@ public final class UnusedGpus {
         idle, Gpus.cautions(), possible ? "; --engine torch computes on it with PyTorch" : "");
   }
 
-  /** The same for a stage, which only the built-in engine can be. */
-  public static List<Notice> ofStage(WorkerDevices devices) {
+  /** The same for work that only the built-in engine can do. */
+  public static List<Notice> ofBuiltIn(WorkerDevices devices) {
     return devices.foundNoGpu() ? cautions(Gpus.forTraining(), Gpus.cautions(), "") : List.of();
   }
 

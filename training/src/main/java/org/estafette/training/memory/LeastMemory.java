@@ -4,11 +4,13 @@ import java.util.List;
 import java.util.Locale;
 import org.estafette.memory.Footprint;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.machine.EngineChoice;
 import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.plan.EngineKind;
+import org.estafette.training.plan.PlanExtension;
 
 /**
  * What one worker of a run needs with every saving, as the coordinator has estimated it. It lets a
@@ -83,7 +85,9 @@ public record LeastMemory(WorkerNeed worker) {
                 : need.host() > room.host() || config.device().automatic()
                     ? "the run needs a machine with more memory"
                     : "the run needs a GPU with more memory, or --device cpu",
-            config.isSet("stages.count") ? ", or leave out --stages to hold only some layers" : ""),
+            Extensions.first(PlanExtension.class, e -> e.wayToNeedLess(config))
+                .map(way -> ", or " + way)
+                .orElse("")),
         new MemoryPlan.Shortage(false, least));
   }
 }

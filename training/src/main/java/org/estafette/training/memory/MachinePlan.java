@@ -2,11 +2,9 @@ package org.estafette.training.memory;
 
 import java.util.Optional;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.machine.WorkerChoice;
 import org.estafette.training.model.RunSize;
-import org.estafette.training.plan.EngineKind;
 
 /**
  * How a run fits into this machine.
@@ -14,8 +12,8 @@ import org.estafette.training.plan.EngineKind;
  * @param size with which the machine computes
  * @param workers that it starts, which may be fewer than were asked for
  * @param streamsBase whether a validation reads the frozen weights from disk each time
- * @param stages that it starts in place of workers, if the run asks for them or the whole model
- *     does not fit
+ * @param hosts that it starts in place of workers, if the run asks for them or the whole model does
+ *     not fit
  * @param memory what all of that needs
  * @param inherited whether child processes compute with this size too
  */
@@ -23,7 +21,7 @@ public record MachinePlan(
     RunSize size,
     WorkerChoice workers,
     boolean streamsBase,
-    Optional<LocalStages> stages,
+    Optional<LocalHosts> hosts,
     MemoryEstimate memory,
     boolean inherited) {
   /** What this machine changes in order to save memory. */
@@ -43,13 +41,6 @@ public record MachinePlan(
   public Settings settings(RunConfig config) {
     // Batches and recomputation are each machine's own choice.
     Settings settings = savings(config).filter(s -> inherited || s.key().equals("model.base"));
-    boolean unasked = stages.isPresent() && !EngineKind.of(config).dividesModel();
-    if (unasked && config.exchange().overlap() == ExchangeSection.Overlap.AUTO) {
-      return settings.withDerived(
-          "exchange.overlap",
-          false,
-          "a pipeline cannot train while it synchronizes its parameters");
-    }
-    return settings;
+    return hosts.map(local -> local.settingsOfRun(config).over(settings)).orElse(settings);
   }
 }

@@ -90,12 +90,12 @@ public final class MemoryPlan {
   public static final class Shortage extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final boolean layerFits;
+    private final boolean partFits;
     private final boolean ofLimit;
 
-    Shortage(boolean layerFits, MemoryEstimate least) {
+    Shortage(boolean partFits, MemoryEstimate least) {
       super("too little memory", null, false, false);
-      this.layerFits = layerFits;
+      this.partFits = partFits;
       this.ofLimit = least.exceedsLimit();
     }
 
@@ -104,9 +104,9 @@ public final class MemoryPlan {
       return ofLimit;
     }
 
-    /** Whether the machine could be a stage. */
-    public boolean layerFits() {
-      return layerFits;
+    /** Whether the machine could hold a part of the model instead. */
+    public boolean partFits() {
+      return partFits;
     }
   }
 
@@ -262,16 +262,17 @@ public final class MemoryPlan {
   /**
    * Says what would fit, if {@link #choose} finds nothing.
    *
-   * @param stages the options with which the machine would hold only some layers; empty for none
+   * @param inPart the options with which the machine would hold only a part of the model, and what
+   *     they do; empty for none
    */
-  public ConfigException refusal(String stages) {
+  public ConfigException refusal(String inPart) {
     MemoryFit fit = new MemoryFit(this::need, room);
     RunSize least = fit.smallest(wanted, placement.allowed());
     List<String> options =
         new ArrayList<>(fit.alternatives(wanted, placement.allowed(), placement.possible()));
     threadsThatFit(least).ifPresent(threads -> options.addFirst("--threads " + threads));
-    if (!stages.isEmpty()) {
-      options.add(stages + ", which lets other machines take some of its layers");
+    if (!inPart.isEmpty()) {
+      options.add(inPart);
     }
     long all = holders(least).parameters();
     long parameters =
@@ -291,7 +292,7 @@ public final class MemoryPlan {
       boolean limited = config.device().memory() > 0;
       text.append(limited ? "; raise that limit" : "; the run needs a machine with more memory");
     }
-    return new ConfigException(text.toString(), new Shortage(!stages.isEmpty(), estimate(least)));
+    return new ConfigException(text.toString(), new Shortage(!inPart.isEmpty(), estimate(least)));
   }
 
   /** A container with little memory may see all cores of a large machine. */

@@ -1,9 +1,7 @@
 package org.estafette.training.memory;
 
-import org.estafette.device.Device;
 import org.estafette.device.ProcessMemory;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.machine.DeviceCosts;
 
 /** What the memory of a node leaves for the model, once its process is counted. */
 public record NodeMemory(RunConfig config, MemoryPlan.Machine machine) {
@@ -16,7 +14,8 @@ public record NodeMemory(RunConfig config, MemoryPlan.Machine machine) {
         + threads * MemoryPlan.THREAD_SCRATCH;
   }
 
-  private long main(int threads) {
+  /** The bytes of main memory beside a process with so many compute threads. */
+  public long main(int threads) {
     return machine.room(config).host() - process(machine.held(), threads);
   }
 
@@ -26,17 +25,6 @@ public record NodeMemory(RunConfig config, MemoryPlan.Machine machine) {
     boolean onCpu = worker.device() <= main;
     boolean onGpu = main >= 0 && worker.base() + worker.device() <= machine.gpuFree();
     return machine.gpus() == 0 ? onCpu : onGpu || (onCpu && config.device().automatic());
-  }
-
-  /**
-   * The bytes for a stage, as the coordinator counts them: four for an element.
-   *
-   * @param table bytes of a table that a GPU holds, although it only looks rows up
-   */
-  public long forStage(Device device, long streams, long table) {
-    return machine.gpus() == 0
-        ? main(config.device().threadsOfEach(1, machine.processors())) - streams
-        : new DeviceCosts(device).counted(machine.gpuFree() - table);
   }
 
   /** Such as "the 4.00 GB available". */

@@ -25,14 +25,9 @@ public interface PlanExtension {
     return Optional.empty();
   }
 
-  /** The engine that would divide a model that is too large, whether the run asks for it or not. */
-  default Optional<Choice> divider() {
+  /** What the user of a node can do if no worker fits into its memory, as an order. */
+  default Optional<String> wayToNeedLess(RunConfig config) {
     return Optional.empty();
-  }
-
-  /** Whether the settings let its {@link #divider} take over where memory is short. */
-  default boolean mayDivide(RunConfig config) {
-    return false;
   }
 
   /** See {@link Privacy#hasBudget}. */

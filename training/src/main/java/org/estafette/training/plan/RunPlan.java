@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.MethodChoice;
 
 /**
@@ -83,20 +82,12 @@ public final class RunPlan {
         .anyMatch(c -> c.terms().question() == Question.PRIVACY && !c.offers(capability));
   }
 
-  /** Whether workers may be chains of stages: all of them, or those that are short of memory. */
-  public boolean allowsChains() {
-    // PyTorch is this machine's choice, and the stages of others compute without it.
-    List<Choice> ofOthers =
-        choices.stream().map(c -> c == EngineKind.TORCH ? EngineKind.JAVA : c).toList();
-    return Extensions.all(PlanExtension.class).stream().anyMatch(other -> other.mayDivide(config))
-        && new RunPlan(config, facts, ofOthers).suitsChains();
-  }
-
-  /** Whether an extension can divide the model, and the other choices would go with that. */
-  public boolean suitsChains() {
-    return Extensions.first(PlanExtension.class, PlanExtension::divider)
-        .filter(engine -> refusalOf(engine).isEmpty())
-        .isPresent();
+  /** The plan as a machine without PyTorch has it, which is each machine's own choice. */
+  public RunPlan withoutTorch() {
+    return new RunPlan(
+        config,
+        facts,
+        choices.stream().map(c -> c == EngineKind.TORCH ? EngineKind.JAVA : c).toList());
   }
 
   /** Why the run could not make that choice too; empty if it could. */

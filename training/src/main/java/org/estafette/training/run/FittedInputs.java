@@ -3,6 +3,7 @@ package org.estafette.training.run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.notice.Label;
@@ -102,43 +103,39 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
       }
     }
     if (builtInWouldDo) {
-      // Only it can be a stage.
+      // Only it can compute a part of the model.
       try (RunInputs inputs = opener.open(BUILT_IN)) {
         return kept(inputs, MachinePlanner.fit(inputs, placement, remote));
       } catch (ConfigException e) {
-        if (!placement.server() && e.getCause() instanceof MemoryPlan.Shortage s && s.layerFits()) {
+        if (!placement.server() && e.getCause() instanceof MemoryPlan.Shortage s && s.partFits()) {
           throw e;
         }
       }
     }
-    // As a stage, or else its refusal.
+    // The run fits in another way, or else this is its refusal.
     try (RunInputs first = opener.open(UnaryOperator.identity())) {
       return kept(first, MachinePlanner.fit(first, placement, remote));
     }
   }
 
   /**
-   * Opens inputs with the schedule that tuning has chosen, or with {@code flush} if memory may be
-   * too short for that.
+   * Opens inputs as tuning has chosen them, or with {@linkplain OtherFit#leaner leaner} settings if
+   * memory may be too short for that.
    *
-   * @param flushed opens them with {@code stages.schedule = flush}
+   * @param leaner opens them with those settings
    */
-  public static Opener orFlushed(Opener tuned, Opener flushed, Placement placement) {
+  public static Opener orLeaner(
+      Opener tuned, Function<Settings, Opener> leaner, Placement placement) {
     return device -> {
+      Optional<Settings> instead;
       try (RunInputs inputs = tuned.open(device)) {
-        if (!MachinePlanner.here(inputs, placement).lacksRoomForStash()) {
+        instead = MachinePlanner.here(inputs, placement).leaner();
+        if (instead.isEmpty()) {
           inputs.retain();
           return inputs;
         }
-        inputs
-            .notices()
-            .accept(
-                Notice.of(
-                    Label.MEMORY,
-                    (inputs.plan().othersCanJoin() ? "of the nodes is unknown" : "is short")
-                        + ", so stages.schedule is flush, which needs less than stash"));
       }
-      return flushed.open(device);
+      return leaner.apply(instead.get()).open(device);
     };
   }
 

@@ -1,21 +1,18 @@
 package org.estafette.training.run;
 
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.memory.Footprint;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.PlainCause;
-import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.exchange.Exchange;
-import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.machine.DeviceCosts;
 import org.estafette.training.machine.WorkerChoice;
 import org.estafette.training.memory.MachinePlan;
@@ -23,30 +20,31 @@ import org.estafette.training.memory.MemoryEstimate;
 import org.estafette.training.memory.MemoryFit;
 import org.estafette.training.memory.MemoryNeed;
 import org.estafette.training.memory.MemoryPlan;
-import org.estafette.training.memory.NodeMemory;
 import org.estafette.training.memory.Placement;
 import org.estafette.training.memory.Saving;
 import org.estafette.training.memory.WorkerNeed;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.RunSize;
-import org.estafette.training.plan.Circumstance;
 import org.estafette.training.plan.EngineKind;
-import org.estafette.training.plan.Planner;
 import org.estafette.training.plan.RunPlan;
 import org.estafette.training.python.EnginePython;
 
-/** Fits a planned run into this machine's memory: whole if it can, and otherwise in stages. */
+/**
+ * Fits a planned run into this machine's memory: with workers, or in an {@link OtherFit other way}.
+ */
 public final class MachinePlanner {
   private final RunInputs inputs;
   private final RunPlan plan;
   private final Placement placement;
   private final MemoryPlan.Machine machine;
+  private final Optional<OtherFit> other;
 
   MachinePlanner(RunInputs inputs, Placement placement, MemoryPlan.Machine machine) {
     this.inputs = inputs;
     this.plan = inputs.plan();
     this.placement = placement;
     this.machine = machine;
+    this.other = Extensions.first(RunExtension.class, e -> e.otherFit(inputs, placement, machine));
   }
 
   /**
@@ -79,26 +77,14 @@ public final class MachinePlanner {
         inputs.engine().machine(inputs.plan().config().device()));
   }
 
-  /** Whether the run fits without becoming a stage against its settings. */
+  /** Whether the run fits in the way that its settings ask for. */
   boolean fitsAsAsked(boolean remote) {
-    return asksForStages()
-        ? basesOfStages().stream().anyMatch(size -> stages(plan, size).fits())
-        : whole(remote).choose().isPresent();
+    return asked().map(OtherFit::fits).orElseGet(() -> whole(remote).choose().isPresent());
   }
 
-  /**
-   * Whether tuning has chosen {@code stash} where {@code flush} may be needed: stages here would
-   * not fit without a saving, or those on nodes could not get by with as little memory.
-   */
-  boolean lacksRoomForStash() {
-    RunConfig config = plan.config();
-    if (!asksForStages()
-        || Extensions.all(RunExtension.class).stream().noneMatch(e -> e.canBeLeaner(config))) {
-      return false;
-    }
-    return plan.othersCanJoin()
-        ? !chains(plan, inputs.model()).cutsStepsForAllStages()
-        : !stages(plan, RunSize.of(config.model(), 1)).fitsWithoutSavings();
+  /** See {@link OtherFit#leaner}. */
+  Optional<Settings> leaner() {
+    return asked().flatMap(OtherFit::leaner);
   }
 
   /** For users, if a GPU's memory is why the run does not {@linkplain #fitsAsAsked fit}. */
@@ -108,9 +94,7 @@ public final class MachinePlanner {
     }
     MemoryPlan whole = whole(remote);
     MemoryEstimate least =
-        asksForStages()
-            ? stages(plan, basesOfStages().getLast()).estimate()
-            : whole.estimate(whole.smallest());
+        asked().map(OtherFit::least).orElseGet(() -> whole.estimate(whole.smallest()));
     return least.need().gpu() <= machine.gpuFree()
         ? Optional.empty()
         : Optional.of(
@@ -121,8 +105,8 @@ public final class MachinePlanner {
                 + " are free");
   }
 
-  private boolean asksForStages() {
-    return placement.server() && plan.engine().dividesModel();
+  private Optional<OtherFit> asked() {
+    return other.filter(OtherFit::isAsked);
   }
 
   private MemoryPlan whole(boolean remote) {
@@ -136,15 +120,15 @@ public final class MachinePlanner {
   }
 
   MachinePlan fit(boolean remote) {
-    if (asksForStages()) {
-      return inStages();
+    if (asked().isPresent()) {
+      return asked().get().plan();
     }
     MemoryPlan whole = whole(remote);
     RunSize size = whole.choose().orElse(null);
     if (size == null) {
-      return asStage(whole);
+      return other.orElseThrow(() -> whole.refusal("")).insteadOf(whole);
     }
-    reportSavings(whole.wanted(), size);
+    reportSavings(inputs, whole.wanted(), size);
     if (!placement.server() && !size.base().equals(whole.wanted().base())) {
       inputs
           .notices()
@@ -184,91 +168,12 @@ public final class MachinePlanner {
     }
   }
 
-  private void reportSavings(RunSize wanted, RunSize size) {
+  /** Tells the user what the machine does without, if anything. */
+  public static void reportSavings(RunInputs inputs, RunSize wanted, RunSize size) {
     String savings = MemoryFit.describe(wanted, size);
     if (!savings.isEmpty()) {
       inputs.notices().accept(Notice.of(Label.MEMORY, "is short, so " + savings));
     }
-  }
-
-  /** Only a smaller base helps stages, and only if they are all here. */
-  private List<RunSize> basesOfStages() {
-    RunSize wanted = RunSize.of(plan.config().model(), 1);
-    boolean rounds = placement.allowed().contains(Saving.BASE) && !plan.othersCanJoin();
-    return rounds ? MemoryFit.bases(wanted) : List.of(wanted);
-  }
-
-  /** For a run that asks for stages. */
-  private MachinePlan inStages() {
-    RunSize wanted = RunSize.of(plan.config().model(), 1);
-    String refusal = "";
-    for (RunSize size : basesOfStages()) {
-      Pipeline.Fit stages = stages(plan, size);
-      if (stages.fits()) {
-        reportSavings(wanted, size);
-        return withStages(size, stages);
-      }
-      refusal = stages.refusal();
-    }
-    throw new ConfigException(refusal);
-  }
-
-  /** For a run whose model does not fit whole, after all savings. */
-  private MachinePlan asStage(MemoryPlan whole) {
-    if (!plan.suitsChains() || placement.workers().count() == 0) {
-      throw whole.refusal("");
-    }
-    RunSize wanted = whole.wanted();
-    if (!placement.server()) {
-      long room = new NodeMemory(plan.config(), machine).forStage(inputs.devices().of(0), 0, 0);
-      throw whole.refusal(room >= chains(plan, inputs.model()).smallest() ? "--stages auto" : "");
-    }
-    RunSize size = whole.smallest().base().map(wanted::withBase).orElse(wanted);
-    String missing =
-        ((chains(plan, inputs.model()).automatic() ? "" : "--stages auto ")
-                + (plan.othersCanJoin() ? "" : "--invite"))
-            .strip();
-    if (!missing.isEmpty()) {
-      RunPlan inviting =
-          Planner.plan(plan.config(), plan.facts().with(Circumstance.INVITATION, true));
-      boolean helps = inviting.suitsChains() && stages(inviting, size).fits();
-      throw whole.refusal(helps ? missing : "");
-    }
-    Pipeline.Fit stages = stages(plan, size);
-    if (!stages.fits()) {
-      throw whole.refusal("");
-    }
-    inputs
-        .notices()
-        .accept(
-            Notice.of(
-                Label.MEMORY,
-                "is too short for the whole model, so this machine is a stage and needs"
-                    + " others"
-                    + (size.equals(wanted) ? "" : "; " + MemoryFit.describe(wanted, size))));
-    return withStages(size, stages);
-  }
-
-  private Pipeline.Fit stages(RunPlan tried, RunSize size) {
-    try (RunParts probe = RunBuilder.probe(inputs, tried, size)) {
-      MemoryPlan.Holders parts = MemoryPlan.Holders.of(probe.engine(), probe.exchange(), false);
-      return chains(tried, probe.model()).fit(parts, placement, machine);
-    }
-  }
-
-  /** Also for a run that has not asked for any. They are only counted, so no host asks them. */
-  private Pipeline chains(RunPlan tried, ConfiguredModel model) {
-
-    Supplier<WorkerNeed> none = () -> new WorkerNeed(0, 0, 0);
-    return Extensions.first(
-            RunExtension.class,
-            e -> e.pipeline(tried, inputs.feed(), model, inputs.devices(), none))
-        .orElseThrow();
-  }
-
-  private MachinePlan withStages(RunSize size, Pipeline.Fit stages) {
-    return new MachinePlan(
-        size, placement.workers(), true, Optional.of(stages.local()), stages.estimate(), false);
   }
 
   /** What one worker needs with every saving, on a machine like this one. */

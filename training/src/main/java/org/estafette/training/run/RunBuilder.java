@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.algorithm.data.ReadProgress;
@@ -34,7 +35,6 @@ import org.estafette.training.feed.Feed;
 import org.estafette.training.machine.ConfiguredThreads;
 import org.estafette.training.machine.ProcessUsage;
 import org.estafette.training.machine.WorkerDevices;
-import org.estafette.training.memory.LeastMemory;
 import org.estafette.training.memory.MachinePlan;
 import org.estafette.training.memory.WorkerNeed;
 import org.estafette.training.method.ConfiguredCodecs;
@@ -96,17 +96,17 @@ public final class RunBuilder {
       plan = Planner.plan(inputs.engine().settle(plan.config()), plan.facts());
     }
     RunParts parts = build(inputs, plan, machine.size(), machine, inputs.notices());
-    if (machine.stages().isPresent()) {
-      parts.threads().divideAmongStages(machine.stages().get().hosts());
-      parts.stages().orElseThrow().caution().ifPresent(inputs.notices());
-    } else {
-      parts.threads().divide(machine.workers());
-    }
+    machine
+        .hosts()
+        .ifPresentOrElse(
+            hosts -> parts.threads().divideAmong(hosts.count(), hosts.noun()),
+            () -> parts.threads().divide(machine.workers()));
+    parts.cautions().forEach(inputs.notices());
     return parts;
   }
 
   /** The parts at a size, only to count their memory. */
-  static RunParts probe(RunInputs inputs, RunPlan plan, RunSize size) {
+  public static RunParts probe(RunInputs inputs, RunPlan plan, RunSize size) {
     return build(inputs, plan, size, null, _ -> {});
   }
 
@@ -161,15 +161,12 @@ public final class RunBuilder {
           engine,
           exchange,
           privacy,
-          new Lazy<>(() ->
-              plan.allowsChains()
-                  ? Extensions.first(
-                      RunExtension.class, e -> e.pipeline(plan, feed, model, devices, least))
-                  : Optional.empty()),
+          devices,
           Optional.ofNullable(machine),
           new ConfiguredThreads(config.device()),
           new ProcessUsage(engine.site() == Engine.Site.PROCESS, devices::uses),
-          () -> LeastMemory.of(least.get(), devices.gpus(1).isEmpty()),
+          least,
+          new ConcurrentHashMap<>(),
           users);
     } catch (RuntimeException e) {
       users.release();

@@ -9,16 +9,12 @@ import java.util.function.Supplier;
 import org.estafette.memory.Layout;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.exchange.Protection;
-import org.estafette.training.feature.stages.Pipeline;
-import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.SettledData;
-import org.estafette.training.machine.WorkerDevices;
-import org.estafette.training.memory.WorkerNeed;
-import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.memory.MemoryPlan;
+import org.estafette.training.memory.Placement;
 import org.estafette.training.plan.RunPlan;
 import org.estafette.training.record.RunFolder;
 
@@ -28,17 +24,21 @@ import org.estafette.training.record.RunFolder;
  */
 public interface RunExtension {
   /**
-   * Divides the model into stages.
+   * A server that the run starts in a process of its own, beside those of its workers.
    *
-   * @param worker finds the least that a worker with the whole model needs
+   * @param options of {@code node} that make it one
    */
-  default Optional<Pipeline> pipeline(
-      RunPlan plan,
-      Feed feed,
-      ConfiguredModel model,
-      WorkerDevices devices,
-      Supplier<WorkerNeed> worker) {
+  record Server(String key, List<String> options) {}
+
+  /** Another way for the run to fit into this machine, whether it asks for that or not. */
+  default Optional<OtherFit> otherFit(
+      RunInputs inputs, Placement placement, MemoryPlan.Machine machine) {
     return Optional.empty();
+  }
+
+  /** What the user should know before these parts train. */
+  default List<Notice> cautions(RunParts parts) {
+    return List.of();
   }
 
   /** The engine of a plan that the core has none for. */
@@ -93,18 +93,8 @@ public interface RunExtension {
     return List.of();
   }
 
-  /** The keys of the servers that the run starts beside its workers, as {@code node --modules}. */
-  default List<String> localServers(RunConfig config) {
+  /** The servers that a run with worker processes starts beside them. */
+  default List<Server> localServers(RunConfig config) {
     return List.of();
-  }
-
-  /** Whether tuning has chosen something of this extension that may give way to {@link #leaner}. */
-  default boolean canBeLeaner(RunConfig config) {
-    return false;
-  }
-
-  /** The settings, with what takes less memory in place of that choice. */
-  default Settings leaner(Settings found) {
-    return found;
   }
 }

@@ -205,7 +205,8 @@ public final class RunInputs implements AutoCloseable {
     afterClose = release;
   }
 
-  Feed feed() {
+  /** The batches of its steps. */
+  public Feed feed() {
     return feed;
   }
 
@@ -217,11 +218,13 @@ public final class RunInputs implements AutoCloseable {
     return functions;
   }
 
-  ConfiguredModel model() {
+  /** Its model, at the size that is configured. */
+  public ConfiguredModel model() {
     return model;
   }
 
-  WorkerDevices devices() {
+  /** What it computes on here. */
+  public WorkerDevices devices() {
     return engine.devices();
   }
 
@@ -241,7 +244,8 @@ public final class RunInputs implements AutoCloseable {
     return processes;
   }
 
-  Consumer<Notice> notices() {
+  /** Takes lines for the user. */
+  public Consumer<Notice> notices() {
     return notices;
   }
 

@@ -2,10 +2,14 @@ package org.estafette.training.run;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.engine.JavaEngine;
@@ -14,15 +18,16 @@ import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.Protection;
-import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.machine.ConfiguredThreads;
 import org.estafette.training.machine.ProcessUsage;
+import org.estafette.training.machine.WorkerDevices;
 import org.estafette.training.memory.LeastMemory;
-import org.estafette.training.memory.LocalStages;
+import org.estafette.training.memory.LocalHosts;
 import org.estafette.training.memory.MachinePlan;
 import org.estafette.training.memory.MemoryEstimate;
+import org.estafette.training.memory.WorkerNeed;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.RunPlan;
@@ -36,9 +41,10 @@ import org.estafette.training.score.RewardProcess;
  * @param rewards empty unless the run learns from them here
  * @param functions runs the functions among rewards and scores
  * @param privacy what protects the workers, with the account of what the run has spent
- * @param chains see {@link #stages}
+ * @param devices on which this machine computes
  * @param machine how the run fits into this machine; empty if that was not asked
- * @param leastMemory what a node must have at least, for those that have yet to fetch the model
+ * @param leastOfWorker what one worker needs with every saving
+ * @param ofExtensions see {@link #part}
  */
 public record RunParts(
     RunConfig config,
@@ -50,11 +56,12 @@ public record RunParts(
     Engine engine,
     Exchange exchange,
     Protection privacy,
-    Supplier<Optional<Pipeline>> chains,
+    WorkerDevices devices,
     Optional<MachinePlan> machine,
     ConfiguredThreads threads,
     ProcessUsage usage,
-    Supplier<LeastMemory> leastMemory,
+    Supplier<WorkerNeed> leastOfWorker,
+    Map<Class<?>, Object> ofExtensions,
     RefCount users)
     implements AutoCloseable {
   /**
@@ -72,11 +79,12 @@ public record RunParts(
         engine,
         exchange,
         privacy,
-        chains,
+        devices,
         machine,
         threads,
         usage,
-        leastMemory,
+        leastOfWorker,
+        ofExtensions,
         users);
   }
 
@@ -125,14 +133,26 @@ public record RunParts(
     return exchange instanceof ModuleExchange mixture ? Optional.of(mixture) : Optional.empty();
   }
 
-  /** Makes chains; empty if the plan allows none. Only a coordinator asks, so it is built then. */
-  public Optional<Pipeline> stages() {
-    return chains.get();
+  /** A part of an extension, which is made when it is first asked for. It is not closed. */
+  public <T> T part(Class<T> type, Supplier<T> make) {
+    return type.cast(ofExtensions.computeIfAbsent(type, _ -> make.get()));
   }
 
-  /** The stages that this machine starts in place of workers. */
-  public Optional<LocalStages> localStages() {
-    return machine.flatMap(MachinePlan::stages);
+  /** What extensions want the user to know before these parts train. */
+  public List<Notice> cautions() {
+    return Extensions.all(RunExtension.class).stream()
+        .flatMap(e -> e.cautions(this).stream())
+        .toList();
+  }
+
+  /** The hosts that this machine starts in place of workers. */
+  public Optional<LocalHosts> localHosts() {
+    return machine.flatMap(MachinePlan::hosts);
+  }
+
+  /** What a node must have at least, for those that have yet to fetch the model. */
+  public LeastMemory leastMemory() {
+    return LeastMemory.of(leastOfWorker.get(), devices.gpus(1).isEmpty());
   }
 
   /** What the run needs on this machine, if it was fitted into it. */

@@ -93,7 +93,7 @@ final class TwoDisks {
             new RunData(false, 100, false),
             opened,
             a.resolve("out"),
-            new ServedStages(Optional::empty, Optional::empty),
+            List.of(),
             new ServedMemory(Optional::empty)));
   }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.train.TrainOrder;
 import org.junit.jupiter.api.Test;
 
 final class EarlierSimulationsTest {
@@ -31,6 +32,15 @@ final class EarlierSimulationsTest {
             null,
             new Pull.Offer(false, false, false, false, null),
             new Pull.Offer(true, true, true, true, new Pull.Initial(true, "0a")));
+  }
+
+  @Test
+  void anOrderShouldKeepItsPhase() throws IOException {
+    JsonNode state = JSON.readTree("{\"order\": {\"steps\": 1, \"shardStep\": 0, \"stage\": 2}}");
+
+    EarlierSimulations.upgrade(state);
+
+    assertThat(JSON.treeToValue(state.get("order"), TrainOrder.class).phase()).isEqualTo(2);
   }
 
   @Test

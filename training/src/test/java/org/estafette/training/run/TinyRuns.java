@@ -104,11 +104,12 @@ public final class TinyRuns {
         new CoordinatorEngine("a test says so"),
         parts.exchange(),
         parts.privacy(),
-        parts.chains(),
+        parts.devices(),
         parts.machine(),
         parts.threads(),
         parts.usage(),
-        parts.leastMemory(),
+        parts.leastOfWorker(),
+        parts.ofExtensions(),
         parts.users());
   }
 

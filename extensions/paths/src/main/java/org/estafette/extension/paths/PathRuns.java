@@ -39,8 +39,10 @@ public final class PathRuns implements RunExtension {
   }
 
   @Override
-  public List<String> localServers(RunConfig config) {
-    return PathsSection.localServers(config);
+  public List<Server> localServers(RunConfig config) {
+    return PathsSection.localServers(config).stream()
+        .map(key -> new Server(key, List.of("--modules")))
+        .toList();
   }
 
   private static boolean hasPaths(RunPlan plan) {

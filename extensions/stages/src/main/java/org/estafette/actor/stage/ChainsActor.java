@@ -107,7 +107,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
         .onMessage(
             Joined.class,
             m -> {
-              if (setup.parts().stages().isPresent()) {
+              if (ConfiguredStages.find(setup.parts()).isPresent()) {
                 return awake(owner, setup, m);
               }
               setup.hosts().refuse(m.host().number(), "this run cannot divide its model");
@@ -136,7 +136,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     this.setup = setup;
     this.hosts = setup.hosts();
     this.wanted = StagesSection.of(setup.parts().config());
-    this.stages = ConfiguredStages.of(setup.parts().stages());
+    this.stages = ConfiguredStages.of(setup.parts());
     this.timers = timers;
     this.later = task -> self.tell(new Task(task));
     this.pool = new HostPool(hosts, later);

@@ -13,9 +13,10 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feature.stages.parts.ChainSettings;
+import org.estafette.training.feature.stages.parts.StageFiles;
 import org.estafette.training.feature.stages.parts.StageParts;
+import org.estafette.training.files.ExtraFiles;
 import org.estafette.training.files.FileSource;
-import org.estafette.training.files.StageFiles;
 import org.estafette.training.plan.EngineKind;
 
 /**
@@ -80,7 +81,8 @@ record JoinedStage(
 
   private Optional<StageFiles> files() {
     try {
-      return StageFiles.of(config, source, NotAdmittedException.class, plan.notices());
+      return StageFiles.of(
+          config, ExtraFiles.of(config, source, NotAdmittedException.class, plan.notices()));
     } catch (IOException e) {
       throw NodeWork.cannotFetch(e);
     }

@@ -8,8 +8,8 @@ import org.estafette.actor.stage.StageSetup;
 import org.estafette.actor.stage.StageThreads;
 import org.estafette.actor.worker.WorkerListener;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
+import org.estafette.training.feature.stages.parts.LocalStages;
 import org.estafette.training.feature.stages.parts.StageParts;
-import org.estafette.training.memory.LocalStages;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.transport.TensorPort;
 
@@ -20,8 +20,8 @@ final class OwnStages implements AutoCloseable {
 
   /** Spawns and watches their actors. */
   void start(ActorContext<?> context, RunParts run, LocalStages local, TensorPort port) {
-    for (int i = 0; i < local.hosts(); i++) {
-      opened.add(ConfiguredStages.of(run.stages()).newHost(local, i));
+    for (int i = 0; i < local.count(); i++) {
+      opened.add(ConfiguredStages.of(run).newHost(local, i));
     }
     for (int i = 0; i < opened.size(); i++) {
       StageParts parts = opened.get(i);

@@ -45,7 +45,7 @@ final class SimulatedChains implements DividedWorkers {
       chains[slot] = null;
       former.close();
     }
-    ConfiguredStages stages = ConfiguredStages.of(parts.stages());
+    ConfiguredStages stages = ConfiguredStages.of(parts);
     ChainMachines machines =
         former == null
             ? ChainMachines.of(parts.config(), stages.costs(), slot)

@@ -8,6 +8,7 @@ import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.key.SectionReader;
+import org.estafette.training.feature.stages.parts.ChainSettings;
 import org.estafette.training.feature.stages.parts.StageChoice;
 import org.estafette.training.feature.stages.parts.StagesSection;
 import org.estafette.training.plan.Choice;
@@ -44,22 +45,19 @@ public final class StageKeys implements SectionProvider, PlanExtension {
   }
 
   @Override
-  public Optional<Choice> divider() {
-    return Optional.of(StageChoice.CHAIN);
-  }
-
-  @Override
-  public boolean mayDivide(RunConfig config) {
-    return StagesSection.of(config).count() != 1;
+  public Optional<String> wayToNeedLess(RunConfig config) {
+    return config.isSet("stages.count")
+        ? Optional.of("leave out --stages to hold only some layers")
+        : Optional.empty();
   }
 
   @Override
   public List<UnusedKeys.Rule> conditions() {
     return List.of(
-        new UnusedKeys.Rule("stages.layers", "stages", this::mayDivide),
-        new UnusedKeys.Rule("stages.schedule", "stages", this::mayDivide),
-        new UnusedKeys.Rule("stages.micro-batch", "stages", this::mayDivide),
-        new UnusedKeys.Rule("stages.activations", "stages", this::mayDivide),
+        new UnusedKeys.Rule("stages.layers", "stages", ChainSettings::wanted),
+        new UnusedKeys.Rule("stages.schedule", "stages", ChainSettings::wanted),
+        new UnusedKeys.Rule("stages.micro-batch", "stages", ChainSettings::wanted),
+        new UnusedKeys.Rule("stages.activations", "stages", ChainSettings::wanted),
         new UnusedKeys.Rule(
             "simulation.stages.", "--stages with a number", c -> StagesSection.of(c).fixed()));
   }

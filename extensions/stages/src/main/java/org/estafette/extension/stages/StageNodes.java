@@ -7,6 +7,7 @@ import org.estafette.actor.cluster.NodeWork;
 import org.estafette.actor.stage.Chains;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feature.stages.parts.ChainSettings;
+import org.estafette.training.feature.stages.parts.LocalStages;
 
 /** Makes nodes stages, and lets the coordinator form chains of them. */
 @AutoService(NodeExtension.class)
@@ -29,7 +30,8 @@ public final class StageNodes implements NodeExtension {
   public void startHosts(Local local) {
     local
         .parts()
-        .localStages()
+        .localHosts()
+        .map(LocalStages.class::cast)
         .ifPresent(hosts -> {
           OwnStages stages = new OwnStages();
           local.onRelease().accept(stages::close);

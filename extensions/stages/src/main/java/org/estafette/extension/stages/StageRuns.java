@@ -6,20 +6,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.engine.JavaEngine;
-import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
+import org.estafette.training.feature.stages.parts.StageFit;
 import org.estafette.training.feature.stages.parts.StagesSection;
-import org.estafette.training.feed.Feed;
-import org.estafette.training.machine.WorkerDevices;
-import org.estafette.training.memory.WorkerNeed;
-import org.estafette.training.model.ConfiguredModel;
-import org.estafette.training.plan.RunPlan;
+import org.estafette.training.memory.MemoryPlan;
+import org.estafette.training.memory.Placement;
+import org.estafette.training.run.OtherFit;
 import org.estafette.training.run.RunExtension;
+import org.estafette.training.run.RunInputs;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.simulation.DividedWorkers;
 
@@ -27,13 +26,16 @@ import org.estafette.training.simulation.DividedWorkers;
 @AutoService({RunExtension.class, DividedWorkers.Provider.class})
 public final class StageRuns implements RunExtension, DividedWorkers.Provider {
   @Override
-  public Optional<Pipeline> pipeline(
-      RunPlan plan,
-      Feed feed,
-      ConfiguredModel model,
-      WorkerDevices devices,
-      Supplier<WorkerNeed> worker) {
-    return Optional.of(new ConfiguredStages(plan, feed, model, devices, worker));
+  public Optional<OtherFit> otherFit(
+      RunInputs inputs, Placement placement, MemoryPlan.Machine machine) {
+    return Optional.of(new StageFit(inputs, placement, machine));
+  }
+
+  @Override
+  public List<Notice> cautions(RunParts parts) {
+    return parts.localHosts().isPresent() || parts.plan().engine().dividesModel()
+        ? ConfiguredStages.of(parts).caution().stream().toList()
+        : List.of();
   }
 
   @Override
@@ -63,17 +65,6 @@ public final class StageRuns implements RunExtension, DividedWorkers.Provider {
     return setup.plan().engine().dividesModel()
         ? Optional.of(new JavaEngine(setup))
         : Optional.empty();
-  }
-
-  @Override
-  public boolean canBeLeaner(RunConfig config) {
-    return StagesSection.isStashChosen(config.settings());
-  }
-
-  @Override
-  public Settings leaner(Settings found) {
-    return found.withDerived(
-        "stages.schedule", "flush", "stages.schedule = stash may need too much memory");
   }
 
   @Override

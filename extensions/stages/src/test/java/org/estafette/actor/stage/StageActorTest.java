@@ -40,7 +40,7 @@ final class StageActorTest {
     StageThreads threads = new StageThreads();
     try (RunParts run =
             TinyRuns.parts(TinyRuns.text(dir), "stages.count", "2", "model.gpt.layers", "2");
-        StageParts parts = ConfiguredStages.of(run.stages()).newSimulatedHost();
+        StageParts parts = ConfiguredStages.of(run).newSimulatedHost();
         TensorPort port =
             new TensorPort(
                 1,

@@ -29,8 +29,9 @@ import org.estafette.notice.Notices;
 import org.estafette.simulation.chain.VirtualChain;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feature.stages.StageFacts;
 import org.estafette.training.feature.stages.parts.ConfiguredStages;
+import org.estafette.training.feature.stages.parts.StageFacts;
+import org.estafette.training.feature.stages.parts.StageFiles;
 import org.estafette.training.feature.stages.parts.StageParts;
 import org.estafette.training.memory.WorkerNeed;
 import org.estafette.training.model.BaseSettings;
@@ -84,14 +85,15 @@ class StageFilesTest {
       parts = RunBuilder.open(recorded, ReadProgress.NONE, _ -> {});
     }
     open.add(parts);
-    stages = (ConfiguredStages) parts.stages().orElse(null);
+    stages = ConfiguredStages.find(parts).orElse(null);
     run = disks.new Run(parts.config(), ServedFiles.of(parts, disks.a.resolve("out")));
     open.add(run.served);
   }
 
   private Optional<StageFiles> files(RunConfig config) throws IOException {
     Retries retries = CoordinatorPatience.retries(disks.patience, ProtocolException.class, _ -> {});
-    return StageFiles.of(config, run, disks.cache(), retries, Notices.asLines(disks.notices::add));
+    return StageFiles.of(
+        config, new ExtraFiles(run, disks.cache(), retries, Notices.asLines(disks.notices::add)));
   }
 
   private StageParts host(String... settings) throws IOException {

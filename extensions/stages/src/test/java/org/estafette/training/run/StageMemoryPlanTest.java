@@ -85,12 +85,12 @@ class StageMemoryPlanTest {
             placed(gpt("stages.count", "4", "gateway.enabled", "true"), 1, true, PLENTY);
         RunParts server = placed(gpt("stages.count", "4"), 0, true, PLENTY);
         RunParts usual = placed(gpt(), 1, true, PLENTY)) {
-      assertThat(alone.localStages().orElseThrow().hosts()).isEqualTo(4);
+      assertThat(alone.localHosts().orElseThrow().count()).isEqualTo(4);
       assertThat(alone.memory().orElseThrow().lines()).anyMatch(l -> l.contains("stage 3"));
-      assertThat(open.localStages().orElseThrow().hosts()).isEqualTo(1);
-      assertThat(server.localStages().orElseThrow().hosts()).isZero();
+      assertThat(open.localHosts().orElseThrow().count()).isEqualTo(1);
+      assertThat(server.localHosts().orElseThrow().count()).isZero();
       assertThat(server.memory().orElseThrow().lines()).noneMatch(l -> l.contains("stage"));
-      assertThat(usual.localStages()).isEmpty();
+      assertThat(usual.localHosts()).isEmpty();
     }
   }
 
@@ -98,7 +98,7 @@ class StageMemoryPlanTest {
   void aStageOfFourNeedsAboutAQuarterOfAWorker() throws IOException {
     try (RunParts parts = gpt("model.gpt.width", "768", "model.context", "128")) {
       long whole = TinyRuns.workerFootprint(parts, false).bytes();
-      LayerCosts costs = ConfiguredStages.of(parts.stages()).costs();
+      LayerCosts costs = ConfiguredStages.of(parts).costs();
       for (int stage = 0; stage < 4; stage++) {
         LayerRange range = new LayerRange(3 * stage, 3 * stage + 3);
         assertThat(costs.memory(range, stage, 4, false)).isBetween(whole / 5, whole * 5 / 16);
@@ -112,7 +112,7 @@ class StageMemoryPlanTest {
   void aCoordinatorOnWhichTheModelDoesNotFitIsAStageIfOthersCanJoin() throws IOException {
     long room = need(gpt(), 1, true) - 1;
     try (RunParts placed = placed(gpt("gateway.enabled", "true"), 1, true, room)) {
-      assertThat(placed.localStages().orElseThrow().hosts()).isEqualTo(1);
+      assertThat(placed.localHosts().orElseThrow().count()).isEqualTo(1);
       assertThat(placed.memory().orElseThrow().bytes()).isLessThanOrEqualTo(room);
     }
     assertThatThrownBy(() -> placed(gpt(), 1, true, room))

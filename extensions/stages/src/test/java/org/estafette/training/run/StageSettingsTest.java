@@ -155,11 +155,11 @@ class StageSettingsTest {
     try (RunParts tuned = invited();
         RunParts flushed = invited("stages.schedule", "flush");
         RunParts whole = invited("stages.micro-batch", "1")) {
-      ConfiguredStages stages = ConfiguredStages.of(tuned.stages());
+      ConfiguredStages stages = ConfiguredStages.of(tuned);
       assertThat(StagesSection.of(tuned.config()).schedule().name()).isEqualTo("stash");
       assertThat(stages.plan(1, members(2, 5), false).microBatches()).isEqualTo(1);
       assertThat(stages.plan(1, members(2, 5), true).microBatches()).isGreaterThan(2);
-      assertThat(ConfiguredStages.of(whole.stages()).plan(1, members(2, 5), true).microBatches())
+      assertThat(ConfiguredStages.of(whole).plan(1, members(2, 5), true).microBatches())
           .isEqualTo(1);
       RunConfig resumed = Resumed.of(tuned.config());
       assertThat(StagesSection.isMicroBatchChosen(resumed.settings())).isTrue();
@@ -167,7 +167,7 @@ class StageSettingsTest {
         LayerRange layers = members(2, 5).get(stage).layers();
         assertThat(stages.costs().memory(layers, stage, 2, true))
             .isLessThanOrEqualTo(
-                ConfiguredStages.of(flushed.stages()).costs().memory(layers, stage, 2, true));
+                ConfiguredStages.of(flushed).costs().memory(layers, stage, 2, true));
       }
     }
   }
@@ -175,8 +175,7 @@ class StageSettingsTest {
   @Test
   void aLoneSurvivorThatIsShortOfMemoryTakesNoLargerMicroBatches() throws IOException {
     try (RunParts parts = invited("model.batch", "4")) {
-      assertThat(ConfiguredStages.of(parts.stages()).plan(1, members(5), true).microBatch())
-          .isEqualTo(1);
+      assertThat(ConfiguredStages.of(parts).plan(1, members(5), true).microBatch()).isEqualTo(1);
     }
   }
 
@@ -233,7 +232,8 @@ class StageSettingsTest {
         var scorer = parts.engine().newScorer()) {
       scorer.load(parts.model().initialParameters());
       assertThat(scorer.score(1).loss()).isPositive();
-      assertThatThrownBy(parts::stages).hasMessageContaining("com.example.NotHere");
+      assertThatThrownBy(() -> ConfiguredStages.find(parts))
+          .hasMessageContaining("com.example.NotHere");
     }
   }
 }

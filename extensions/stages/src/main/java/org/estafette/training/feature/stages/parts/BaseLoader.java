@@ -17,7 +17,6 @@ import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feature.stages.StageSource;
 import org.estafette.training.model.InitialModel;
 import org.jspecify.annotations.Nullable;
 

@@ -20,22 +20,18 @@ import org.estafette.device.Device;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.feature.stages.Pipeline;
-import org.estafette.training.feature.stages.StageFacts;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.machine.WorkerDevices;
-import org.estafette.training.memory.LocalStages;
-import org.estafette.training.memory.MemoryPlan;
-import org.estafette.training.memory.Placement;
 import org.estafette.training.memory.WorkerNeed;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.plan.RunPlan;
+import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
 /** Makes what the coordinator needs for chains of stages: their plans, drivers and local hosts. */
-public final class ConfiguredStages implements Pipeline {
+public final class ConfiguredStages {
   private record Cut(int stages, boolean shortOfMemory) {}
 
   private final RunConfig config;
@@ -53,7 +49,7 @@ public final class ConfiguredStages implements Pipeline {
   /**
    * @param worker finds the least that a worker with the whole model needs
    */
-  public ConfiguredStages(
+  ConfiguredStages(
       RunPlan plan,
       Feed feed,
       ConfiguredModel model,
@@ -70,19 +66,25 @@ public final class ConfiguredStages implements Pipeline {
   }
 
   /** The stages of a run's parts, whose plan must allow chains. */
-  public static ConfiguredStages of(Optional<Pipeline> stages) {
-    return (ConfiguredStages) stages.orElseThrow();
+  public static ConfiguredStages of(RunParts parts) {
+    return find(parts).orElseThrow();
   }
 
-  @Override
-  public StageMemoryPlan fit(
-      MemoryPlan.Holders parts, Placement placement, MemoryPlan.Machine machine) {
-    return new StageMemoryPlan(this, parts, placement, machine);
-  }
-
-  @Override
-  public boolean automatic() {
-    return ChainSettings.automatic(config);
+  /** Empty if the plan allows no chains. Only a coordinator asks, so they are built then. */
+  public static Optional<ConfiguredStages> find(RunParts parts) {
+    if (!StageChoice.isAllowedIn(parts.plan())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        parts.part(
+            ConfiguredStages.class,
+            () ->
+                new ConfiguredStages(
+                    parts.plan(),
+                    parts.feed(),
+                    parts.model(),
+                    parts.devices(),
+                    parts.leastOfWorker())));
   }
 
   /** The work and the memory of ranges of layers. Work is counted in multiply-adds. */
@@ -107,13 +109,16 @@ public final class ConfiguredStages implements Pipeline {
         cut -> MicroBatches.of(config, dataset, steps, stages, cut.shortOfMemory()));
   }
 
-  @Override
-  public boolean cutsStepsForAllStages() {
+  /**
+   * Whether a chain that is short of memory can cut a step into a micro-batch for each stage. It
+   * then has no more of them in flight without a flush than with one.
+   */
+  boolean cutsStepsForAllStages() {
     int stages = StagesSection.of(config).count();
     return microBatches(stages, true).count() >= stages;
   }
 
-  @Override
+  /** A line for users if a step has too few micro-batches to keep the stages busy. */
   public Optional<Notice> caution() {
     int stages = Math.max(2, StagesSection.of(config).count());
     return schedule().weights() == Schedule.Weights.UNCHANGED
@@ -160,8 +165,8 @@ public final class ConfiguredStages implements Pipeline {
     return trainer;
   }
 
-  @Override
-  public synchronized StageFacts facts() {
+  /** What the hosts on other machines are told. */
+  synchronized StageFacts facts() {
     if (facts == null) {
       facts =
           new StageFacts(
@@ -170,12 +175,16 @@ public final class ConfiguredStages implements Pipeline {
     return facts;
   }
 
-  @Override
-  public long smallest() {
+  /** The bytes that a stage with a single layer needs. */
+  long smallest() {
     return costs.memory(new LayerRange(0, 1), 0, 2, true);
   }
 
-  @Override
+  /**
+   * The frozen model in the run's format, to be served; empty without adapters.
+   *
+   * @throws java.io.UncheckedIOException if its files have changed since the run began
+   */
   public Optional<StoredWeights> base() {
     return model.checkedBase();
   }
@@ -184,7 +193,7 @@ public final class ConfiguredStages implements Pipeline {
    * A host in this process. It shares the devices and the frozen model of the run's parts, and must
    * be closed before them.
    *
-   * @param index among the {@linkplain LocalStages#hosts hosts of this machine}; decides its device
+   * @param index among the {@linkplain LocalStages#count hosts of this machine}; decides its device
    */
   public StageParts newHost(LocalStages local, int index) {
     Device device = devices.of(index);
@@ -196,7 +205,7 @@ public final class ConfiguredStages implements Pipeline {
     return newHost(
         new StageParts.Means(device, local.threads(), speed, local.memory()),
         divided,
-        local.hosts() > 1);
+        local.count() > 1);
   }
 
   /** The same for virtual time, where speeds are not measured and all hosts share a device. */

@@ -18,8 +18,6 @@ import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feature.stages.StageFacts;
-import org.estafette.training.feature.stages.StageSource;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.model.FrozenModel;
 import org.jspecify.annotations.Nullable;

@@ -56,6 +56,17 @@ public enum StageChoice implements Choice {
     return true;
   }
 
+  /** Whether workers may be chains: all of them, or those that are short of memory. */
+  public static boolean isAllowedIn(RunPlan plan) {
+    // The stages of other machines compute without this one's PyTorch.
+    return ChainSettings.wanted(plan.config()) && suits(plan.withoutTorch());
+  }
+
+  /** Whether the plan's other choices would go with chains. */
+  static boolean suits(RunPlan plan) {
+    return plan.refusalOf(CHAIN).isEmpty();
+  }
+
   private static Optional<String> servesTokens(RunPlan plan) {
     RunConfig config = plan.config();
     // With auto, a node that joins would become a stage without anybody having asked.

@@ -17,9 +17,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ExchangeSection.Overlap;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.exchange.Exchange;
-import org.estafette.training.feature.stages.Pipeline;
 import org.estafette.training.machine.DeviceCosts;
-import org.estafette.training.memory.LocalStages;
 import org.estafette.training.memory.MemoryEstimate;
 import org.estafette.training.memory.MemoryNeed;
 import org.estafette.training.memory.MemoryPlan;
@@ -31,7 +29,7 @@ import org.estafette.training.plan.RunPlan;
  * Adds up what the coordinator's machine holds in a run with stages: the server, a validation that
  * streams the frozen model, the drivers of the chains, and the stages that are here.
  */
-public final class StageMemoryPlan implements Pipeline.Fit {
+final class StageMemoryPlan {
   /** What the JVM of a stage host holds when it has joined. It reads no data and no tokenizer. */
   private static final long HOST_JVM = 150_000_000;
 
@@ -191,23 +189,20 @@ public final class StageMemoryPlan implements Pipeline.Fit {
     return new MemoryNeed(items.bytes() - gpu, gpu);
   }
 
-  @Override
-  public boolean fits() {
+  boolean fits() {
     return fits;
   }
 
-  @Override
-  public boolean fitsWithoutSavings() {
+  /** Whether all stages are here, and none is so short of memory that it recomputes. */
+  boolean fitsWithoutSavings() {
     return fits && hosts > 1 && !chain(local.memory()).orElseThrow().recomputes();
   }
 
-  @Override
-  public LocalStages local() {
+  LocalStages local() {
     return local;
   }
 
-  @Override
-  public MemoryEstimate estimate() {
+  MemoryEstimate estimate() {
     Footprint all = stages.plus(own);
     MemoryNeed need = need(all);
     if (machine.gpus() > 0) {
@@ -220,8 +215,8 @@ public final class StageMemoryPlan implements Pipeline.Fit {
     return new MemoryEstimate(all, need, room, config.device().memory() > 0);
   }
 
-  @Override
-  public String refusal() {
+  /** Why the run does not fit, and what to do. */
+  String refusal() {
     String who =
         switch (hosts) {
           case 0 -> "the server needs";

@@ -20,9 +20,8 @@ import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feature.stages.StageFacts;
-import org.estafette.training.feature.stages.StageSource;
 import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.machine.DeviceCosts;
 import org.estafette.training.machine.EngineChoice;
 import org.estafette.training.machine.UnusedGpus;
 import org.estafette.training.machine.WorkerDevices;
@@ -73,7 +72,8 @@ public final class StageParts implements AutoCloseable {
     }
     try (WorkerDevices devices = WorkerDevices.open(config.device(), _ -> {})) {
       NodeMemory room = new NodeMemory(config, MemoryPlan.Machine.here(devices));
-      return !room.holds(facts.worker()) && room.forStage(devices.of(0), 0, 0) >= facts.layer();
+      return !room.holds(facts.worker())
+          && bytesForStage(room, devices.of(0), 0, 0) >= facts.layer();
     }
   }
 
@@ -81,7 +81,7 @@ public final class StageParts implements AutoCloseable {
   public static boolean wouldHelp(RunConfig config, ConfigException refusal) {
     return StagesSection.of(config).automatic()
         && refusal.getCause() instanceof MemoryPlan.Shortage shortage
-        && shortage.layerFits();
+        && shortage.partFits();
   }
 
   /**
@@ -129,7 +129,19 @@ public final class StageParts implements AutoCloseable {
     long table = tableBytes(facts, DividedModel.withoutData(config, gpu, facts));
     NodeMemory room = new NodeMemory(config, MemoryPlan.Machine.here(devices));
     // The trial of its speed will take the workspace of one more thread.
-    return room.forStage(gpu, 0, table + gpu.bytesPerThread()) < facts.layer();
+    return bytesForStage(room, gpu, 0, table + gpu.bytesPerThread()) < facts.layer();
+  }
+
+  /**
+   * The bytes that a node has for a stage, as the coordinator counts them: four for an element.
+   *
+   * @param table bytes of a table that a GPU holds, although it only looks rows up
+   */
+  static long bytesForStage(NodeMemory room, Device device, long streams, long table) {
+    MemoryPlan.Machine machine = room.machine();
+    return machine.gpus() == 0
+        ? room.main(room.config().device().threadsOfEach(1, machine.processors())) - streams
+        : new DeviceCosts(device).counted(machine.gpuFree() - table);
   }
 
   private static long tableBytes(StageFacts facts, DividedModel model) {
@@ -150,7 +162,8 @@ public final class StageParts implements AutoCloseable {
     double speed = DeviceSpeed.measure(device, model.width(), threads);
     NodeMemory room = new NodeMemory(config, MemoryPlan.Machine.here(devices));
     long memory =
-        room.forStage(device, ChainSettings.streams(config, ownDriver), tableBytes(facts, model));
+        bytesForStage(
+            room, device, ChainSettings.streams(config, ownDriver), tableBytes(facts, model));
     if (memory < facts.layer()) {
       throw new ConfigException(
           String.format(
@@ -163,7 +176,7 @@ public final class StageParts implements AutoCloseable {
               device.name().equals("cpu") ? "" : ", or --device cpu"));
     }
     ComputeThreads.setDefault(threads);
-    UnusedGpus.ofStage(devices).forEach(notices);
+    UnusedGpus.ofBuiltIn(devices).forEach(notices);
     if (!device.name().equals("cpu")) {
       notices.accept(Notice.of(Label.DEVICE, devices.describe()));
     }

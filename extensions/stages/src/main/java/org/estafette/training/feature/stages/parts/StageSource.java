@@ -1,4 +1,4 @@
-package org.estafette.training.feature.stages;
+package org.estafette.training.feature.stages.parts;
 
 import java.io.IOException;
 import java.nio.file.Path;

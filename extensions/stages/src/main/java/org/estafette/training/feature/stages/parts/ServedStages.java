@@ -1,4 +1,4 @@
-package org.estafette.training.files;
+package org.estafette.training.feature.stages.parts;
 
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;
@@ -20,14 +20,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
 import org.estafette.platform.Sha256;
-import org.estafette.training.feature.stages.StageFacts;
+import org.estafette.training.files.ExtraFiles;
+import org.estafette.training.files.FileExtension;
+import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * What stage hosts get from a run: its facts, and single tensors of its frozen model. These are
  * read for their digests only when the first host asks, on a thread of their own.
  */
-final class ServedStages implements AutoCloseable {
+public final class ServedStages implements FileExtension.Served {
   /** Named like files, so that every route carries them. */
   static final String FACTS = KnownDigests.ofLines(List.of("the facts for stages"));
 
@@ -50,25 +51,19 @@ final class ServedStages implements AutoCloseable {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Index(byte[] list, Map<String, MemorySegment> byDigest) {}
 
-  private final Supplier<Optional<StageFacts>> facts;
-  private final Supplier<Optional<StoredWeights>> base;
+  private final RunParts parts;
   private final AtomicLong unread = new AtomicLong();
   private final CompletableFuture<Index> index = new CompletableFuture<>();
   private @Nullable Thread reader;
 
-  /**
-   * @param facts empty if the run cannot have stages
-   * @param base empty if they need no weights
-   */
-  ServedStages(Supplier<Optional<StageFacts>> facts, Supplier<Optional<StoredWeights>> base) {
-    this.facts = facts;
-    this.base = base;
+  public ServedStages(RunParts parts) {
+    this.parts = parts;
   }
 
-  /** As {@link FileSource#open}; null if the name is none of these. */
-  @Nullable InputStream open(String name, long from) throws IOException {
+  @Override
+  public @Nullable InputStream open(String name, long from) throws IOException {
     if (name.equals(FACTS)) {
-      return rest(FileManifest.JSON.writeValueAsBytes(facts()), from);
+      return rest(ExtraFiles.json(facts()), from);
     }
     if (name.equals(TENSORS)) {
       return rest(list(), from);
@@ -84,7 +79,7 @@ final class ServedStages implements AutoCloseable {
   private StageFacts facts() throws FileNotFoundException {
     Optional<StageFacts> known = Optional.empty();
     try {
-      known = facts.get();
+      known = ConfiguredStages.find(parts).map(ConfiguredStages::facts);
     } catch (RuntimeException e) {
       LOG.warn("no node can be a stage", e);
     }
@@ -101,8 +96,7 @@ final class ServedStages implements AutoCloseable {
     try {
       return index.get(WAIT_MILLIS, TimeUnit.MILLISECONDS).list();
     } catch (TimeoutException e) {
-      return FileManifest.JSON.writeValueAsBytes(
-          new TensorList(Math.max(1, unread.get()), List.of()));
+      return ExtraFiles.json(new TensorList(Math.max(1, unread.get()), List.of()));
     } catch (ExecutionException e) {
       throw e.getCause() instanceof InterruptedIOException
           ? new IOException("the coordinator has stopped reading its model", e)
@@ -123,7 +117,8 @@ final class ServedStages implements AutoCloseable {
     try {
       List<TensorList.Tensor> listed = new ArrayList<>();
       Map<String, MemorySegment> byDigest = new HashMap<>();
-      StoredWeights weights = base.get().orElse(null);
+      StoredWeights weights =
+          ConfiguredStages.find(parts).flatMap(ConfiguredStages::base).orElse(null);
       if (weights != null) {
         unread.set(weights.bytes());
         for (TensorSpec spec : weights.layout().tensors()) {
@@ -136,8 +131,7 @@ final class ServedStages implements AutoCloseable {
           unread.addAndGet(-size);
         }
       }
-      index.complete(
-          new Index(FileManifest.JSON.writeValueAsBytes(new TensorList(0, listed)), byDigest));
+      index.complete(new Index(ExtraFiles.json(new TensorList(0, listed)), byDigest));
     } catch (IOException | RuntimeException e) {
       if (index.completeExceptionally(e)) {
         LOG.error("cannot serve the frozen model to stages", e);

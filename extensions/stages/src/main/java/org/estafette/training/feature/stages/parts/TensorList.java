@@ -1,7 +1,9 @@
-package org.estafette.training.files;
+package org.estafette.training.feature.stages.parts;
 
 import java.util.List;
 import org.estafette.kernel.WeightFormat;
+import org.estafette.training.files.FileManifest;
+import org.estafette.training.files.ListedFile;
 
 /**
  * The tensors of a run's frozen model, each of which is served as a file of its own.

@@ -1,4 +1,4 @@
-package org.estafette.training.feature.stages;
+package org.estafette.training.feature.stages.parts;
 
 import org.estafette.training.memory.WorkerNeed;
 

@@ -1,4 +1,4 @@
-package org.estafette.training.files;
+package org.estafette.training.feature.stages.parts;
 
 import java.io.InputStream;
 import java.lang.foreign.MemorySegment;
