@@ -24,13 +24,13 @@
     <module>actors</module>
     <module>cli</module>
     <!-- The modules above are the core, and depend on none below: mvn -pl cli -am verify. -->
-    <module>extensions/cuda</module>
     <module>extensions/stages</module>
     <module>extensions/paths</module>
     <module>extensions/core-models</module>
     <module>extensions/regions</module>
     <module>extensions/privacy</module>
     <module>extensions/tables-images</module>
+    <module>extensions/cuda</module>
     <module>library</module>
     <module>lab</module>
     <module>bench</module>

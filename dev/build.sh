@@ -48,8 +48,8 @@ sources_of() {
   local module
   sources=(pom.xml conf/jvm.options conf/recipes)
   for module in topology native algorithms formats methods training actors cli \
-    extensions/cuda extensions/stages extensions/paths extensions/core-models extensions/regions \
-    extensions/privacy extensions/tables-images library lab bench system-tests; do
+    extensions/stages extensions/paths extensions/core-models extensions/regions \
+    extensions/privacy extensions/tables-images extensions/cuda library lab bench system-tests; do
     sources+=("$module/pom.xml")
     [ ! -d "$here/$module/src/main" ] || sources+=("$module/src/main")
     [ "$module" != "$1" ] || break

@@ -19,6 +19,18 @@
       <artifactId>estafette-native</artifactId>
     </dependency>
     <dependency>
+      <!-- The operations on images are loaded only when that extension asks for them. -->
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-tables-images</artifactId>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

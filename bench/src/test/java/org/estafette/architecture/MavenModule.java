@@ -17,7 +17,7 @@ enum MavenModule {
   TRAINING(List.of("training"), FORMATS),
   ACTORS(List.of("actor", ""), TRAINING),
   CLI(List.of("cli"), ACTORS),
-  CUDA(List.of("device.cuda"), NATIVE),
+
   STAGES(
       List.of(
           "algorithm.stage",
@@ -62,6 +62,7 @@ enum MavenModule {
           "methods.transform",
           "extension.tables"),
       CLI),
+  CUDA(List.of("device.cuda", "platform.cuda"), NATIVE, TABLES_IMAGES),
   LIBRARY(List.of(), ACTORS, TABLES_IMAGES, CUDA, STAGES, PATHS, CORE_MODELS, REGIONS, PRIVACY),
   LAB(List.of("lab"), CLI, METHODS, LIBRARY),
   BENCH(List.of("bench"), LAB),

@@ -314,8 +314,9 @@ final class Rules {
     rules.put(
         "only its extension knows CUDA",
         onlyIn(
-            resideInAnyPackage("org.estafette.device.cuda.."),
+            resideInAnyPackage("org.estafette.device.cuda..", "org.estafette.platform.cuda.."),
             "org.estafette.device.cuda..",
+            "org.estafette.platform.cuda..",
             "org.estafette.bench.."));
     rules.put(
         "packages of actors use only those before them",

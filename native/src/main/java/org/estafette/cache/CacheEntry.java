@@ -29,7 +29,9 @@ public record CacheEntry(CacheKind kind, Path path) {
   /** The files and folders that we have written under its name. */
   List<Path> content() {
     if (kind.isFolder()) {
-      return CacheFiles.children(path).stream().filter(kind::isContent).toList();
+      return CacheFiles.children(path).stream()
+          .filter(child -> kind.isContent(path, child))
+          .toList();
     }
     return Files.isRegularFile(path, NOFOLLOW_LINKS) ? List.of(path) : List.of();
   }
@@ -57,7 +59,10 @@ public record CacheEntry(CacheKind kind, Path path) {
       case BASE -> "a model in " + name().substring(name().indexOf('.') + 1);
       case TOKENS -> "tokenized text in " + path.getParent();
       case LIBRARY -> name();
-      case KERNELS -> "CUDA kernels for " + name().replace('-', ' ');
+      case KERNELS ->
+          DeviceFolders.around(path).map(DeviceFolder::kernels).orElse("kernels")
+              + " for "
+              + name().replace('-', ' ');
       case CLASSES -> "a class archive, for a faster start";
       case ENGINE ->
           "the PyTorch engine, build "

@@ -17,10 +17,13 @@ public enum CacheKind {
   TOKENS("[0-9a-f]{20}", "(training|validation|blocks)\\.bin|info\\.json"),
   /** Native libraries from a jar. */
   LIBRARY(
-      "(onednn-\\d|openblas-bytedeco|tokenizers-\\d|cuda-(redist-)?\\d)[\\w.-]*",
+      "(onednn-\\d|openblas-bytedeco|tokenizers-\\d)[\\w.-]*",
       ".+\\.(so[.\\d]*|dylib|dll)(\\.part-[0-9a-f-]+)?|part-\\d+\\.tmp"),
-  /** The kernels that were compiled for one GPU driver. */
-  KERNELS("driver-\\d+", "nvrtc-\\d+"),
+  /**
+   * The kernels that were compiled for one GPU driver. Their {@link DeviceFolder} knows the
+   * compilers.
+   */
+  KERNELS("driver-\\d+", ".+"),
   /** A class archive, which the launcher writes. */
   CLASSES("classes-.+\\.jsa", ""),
   /** A Python with PyTorch. The user has asked for it, so it stands outside of the bound. */
@@ -52,10 +55,14 @@ public enum CacheKind {
   }
 
   /** Whether something in an entry's folder has the name and the form of what we write there. */
-  boolean isContent(Path child) {
+  boolean isContent(Path folder, Path child) {
     return content.matcher(CacheFiles.name(child)).matches()
         && switch (this) {
-          case FETCHED, KERNELS, ENGINE -> true;
+          case FETCHED, ENGINE -> true;
+          case KERNELS ->
+              DeviceFolders.around(folder)
+                  .filter(f -> f.isCompiler(CacheFiles.name(child)))
+                  .isPresent();
           case CHECKS ->
               Files.isRegularFile(child, NOFOLLOW_LINKS)
                   && CacheFiles.bytesBelow(child) <= CHECK_BYTES;

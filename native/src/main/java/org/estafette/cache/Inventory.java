@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.estafette.platform.Platform;
 
@@ -17,7 +18,7 @@ import org.estafette.platform.Platform;
 record Inventory(Path folder) {
   static final String FETCHED = "files";
   static final String BASES = "bases";
-  static final String CUDA = "cuda";
+
   static final String ENGINES = "engines";
 
   /** Tokens lie beside the runs. This folder has a note with the path of each such place. */
@@ -48,21 +49,23 @@ record Inventory(Path folder) {
       found.addAll(in(folder.resolve(BASES), CacheKind.BASE));
     }
     if (holdsPrograms()) {
-      if (!CacheFiles.isLink(folder.resolve(CUDA))) {
-        found.addAll(in(folder.resolve(CUDA), CacheKind.LIBRARY, CacheKind.KERNELS));
-      }
+      DeviceFolders.ALL.forEach(device -> found.addAll(in(device)));
       found.addAll(in(folder, CacheKind.LIBRARY, CacheKind.CLASSES));
-      found.removeIf(each -> isMisplacedLibrary(each.entry()));
     }
     found.addAll(in(folder, CacheKind.CHECKS));
     tokenNotes().flatMap(this::tokenFolder).forEach(f -> found.addAll(in(f, CacheKind.TOKENS)));
     return found;
   }
 
-  /** Of the libraries, CUDA's and no others lie in its folder. */
-  private boolean isMisplacedLibrary(CacheEntry entry) {
-    return entry.kind() == CacheKind.LIBRARY
-        && entry.name().startsWith(CUDA) != entry.path().startsWith(folder.resolve(CUDA));
+  private List<Found> in(DeviceFolder device) {
+    Path place = folder.resolve(device.name());
+    return CacheFiles.isLink(place)
+        ? List.of()
+        : in(
+            place,
+            (kind, name) -> kind == CacheKind.LIBRARY ? device.isLibrary(name) : kind.isEntry(name),
+            CacheKind.LIBRARY,
+            CacheKind.KERNELS);
   }
 
   /** Those outside of the bound. Measuring them takes a while. */
@@ -80,8 +83,13 @@ record Inventory(Path folder) {
     }
   }
 
-  /** Also finds an entry of which there are only parts or notes. */
   private static List<Found> in(Path place, CacheKind... kinds) {
+    return in(place, CacheKind::isEntry, kinds);
+  }
+
+  /** Also finds an entry of which there are only parts or notes. */
+  private static List<Found> in(
+      Path place, BiPredicate<CacheKind, String> isEntry, CacheKind... kinds) {
     Set<String> names = new HashSet<>();
     Map<String, List<Path>> parts = new HashMap<>();
     for (Path child : CacheFiles.unsorted(place)) {
@@ -101,7 +109,7 @@ record Inventory(Path folder) {
     List<Found> found = new ArrayList<>();
     for (String name : names) {
       for (CacheKind kind : kinds) {
-        if (kind.isEntry(name)) {
+        if (isEntry.test(kind, name)) {
           found.add(
               new Found(
                   new CacheEntry(kind, place.resolve(name)),
@@ -114,7 +122,8 @@ record Inventory(Path folder) {
 
   /** The folders for entries that are links, so that their entries are left out. */
   List<Path> links() {
-    return Stream.of(FETCHED, BASES, CUDA, ENGINES)
+    return Stream.concat(
+            Stream.of(FETCHED, BASES, ENGINES), DeviceFolders.ALL.stream().map(DeviceFolder::name))
         .map(folder::resolve)
         .filter(CacheFiles::isLink)
         .toList();

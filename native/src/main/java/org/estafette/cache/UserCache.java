@@ -69,11 +69,6 @@ public final class UserCache {
     return (xdg != null && !xdg.isBlank() ? Path.of(xdg) : files.caches(home)).resolve("estafette");
   }
 
-  /** The folder for CUDA's libraries and kernels. */
-  public static Path cuda() {
-    return programs().resolve(Inventory.CUDA);
-  }
-
   /**
    * Keeps a folder of libraries in {@link #programs} from being removed while this process runs.
    */

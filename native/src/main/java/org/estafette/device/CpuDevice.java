@@ -6,8 +6,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.function.Supplier;
 import org.estafette.kernel.AttentionKernels;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.kernel.DecoderKernels;
@@ -49,35 +49,30 @@ public final class CpuDevice implements Device {
   private final boolean mixed;
   private final RowKernels rows;
   private final CpuAttention attention;
-  private final Supplier<ImageOps> images;
+  private final Gemm gemm;
+  private final boolean scalar;
   private final DecoderOps decoder;
 
-  /** Uses the kernels for images and decoders of the same kind as {@code rows}. */
+  /** Uses the kernels for attention and decoders of the same kind as {@code rows}. */
   public CpuDevice(Gemm gemm, RowKernels rows) {
     this(gemm, TileGemm.of(gemm), rows);
   }
 
   /**
-   * Uses {@code layers}, which may be mixed-precision, for {@link #multiply}. Attention and
-   * convolutions stay in float32: their products are too small to pay for rounding the operands.
+   * Uses {@code layers}, which may be mixed-precision, for {@link #multiply}. Attention and further
+   * {@link #operations} stay in float32: their products are too small to pay for rounding the
+   * operands.
    */
   CpuDevice(Gemm gemm, TileGemm layers, RowKernels rows) {
     this.exact = new CpuProducts(layers.exact());
     this.layers = new CpuProducts(layers);
     this.mixed = layers.rounds();
     this.rows = new ParallelRowKernels(rows);
-    boolean scalar = rows.equals(RowKernels.scalar());
+    this.gemm = gemm;
+    this.scalar = rows.equals(RowKernels.scalar());
     this.attention =
         new CpuAttention(gemm, scalar ? AttentionKernels.scalar() : AttentionKernels.best());
-    this.images =
-        () ->
-            ServiceLoader.load(ImageOps.OnCpu.class, ImageOps.class.getClassLoader())
-                .findFirst()
-                .orElseThrow(() ->
-                    new IllegalStateException(
-                        "operations on images need an extension that is not on the class path"
-                            + " (expected all jars of a release)"))
-                .create(gemm, scalar);
+
     this.decoder =
         new CpuDecoderOps(rows, scalar ? DecoderKernels.scalar() : DecoderKernels.best());
   }
@@ -101,8 +96,12 @@ public final class CpuDevice implements Device {
   }
 
   @Override
-  public ImageOps images() {
-    return images.get();
+  public <T> Optional<T> operations(Class<T> type) {
+    return ServiceLoader.load(CpuOperations.class, CpuOperations.class.getClassLoader()).stream()
+        .map(provider -> provider.get().create(gemm, scalar))
+        .filter(type::isInstance)
+        .map(type::cast)
+        .findFirst();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.estafette.device;
 
 import java.util.List;
+import java.util.Optional;
 import org.apiguardian.api.API;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
@@ -67,8 +68,10 @@ public interface Device extends AutoCloseable {
    */
   int preferredRows(int width);
 
-  /** The operations on images: convolutions, group norm, pooling. */
-  ImageOps images();
+  /** Further operations, whose interface an extension defines; empty if this device lacks them. */
+  default <T> Optional<T> operations(Class<T> type) {
+    return Optional.empty();
+  }
 
   /** The operations of decoders like Llama: RMS norm, rotary positions, SwiGLU. */
   DecoderOps decoder();

@@ -1,7 +1,6 @@
 package org.estafette.device;
 
 import java.util.List;
-import org.estafette.kernel.Windows;
 import org.estafette.memory.StoredMatrix;
 
 /** Operand sizes and argument checks shared by the implementations of {@link Device}. */
@@ -34,24 +33,6 @@ public final class OperandChecks {
   /** Elements from the first row's first head to the last row's last one. */
   public static long headSpan(int rows, int rowWidth, int heads, int headWidth) {
     return (rows - 1L) * rowWidth + (long) heads * headWidth;
-  }
-
-  /** Elements of a pooling operation's input. */
-  public static long inSize(Windows windows, int images) {
-    return (long) images * windows.imageSize();
-  }
-
-  /** Elements of a pooling operation's output. */
-  public static long outSize(Windows windows, int images) {
-    return (long) images * windows.count() * windows.channels();
-  }
-
-  /** Rejects padding, which pooling does not support. */
-  public static void requireUnpadded(Windows windows) {
-    if (windows.padding() != 0) {
-      throw new IllegalArgumentException(
-          "pooling with padding=" + windows.padding() + " (expected 0)");
-    }
   }
 
   /** The rows of matrices that are to be used as one. */

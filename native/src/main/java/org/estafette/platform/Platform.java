@@ -148,11 +148,6 @@ public record Platform(Os os, Cpu cpu) {
     return new Libraries(this);
   }
 
-  /** The names and folders of the CUDA libraries. */
-  public CudaFiles cuda() {
-    return new CudaFiles(this);
-  }
-
   /** Finds and asks other programs, in an environment. */
   public Tools tools(Map<String, String> environment) {
     return new Tools(this, environment);

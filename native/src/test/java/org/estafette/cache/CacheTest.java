@@ -114,9 +114,9 @@ final class CacheTest {
   @Test
   void theEntriesThatWereUsedLongestAgoShouldGoWhateverTheirKind() throws IOException {
     Path digest = file("cache/digests/" + "d".repeat(32), 1);
-    Path kernel = file("cache/cuda/driver-13000/nvrtc-13/sm_90/a.cubin", 2);
+    Path kernel = file("cache/toy/driver-13000/compiler-13/a.bin", 2);
     Files.setLastModifiedTime(
-        dir.resolve("cache/cuda/driver-13000/nvrtc-13"), FileTime.fromMillis(2000));
+        dir.resolve("cache/toy/driver-13000/compiler-13"), FileTime.fromMillis(2000));
     List<Path> oldestFirst =
         List.of(
             kernel,
@@ -125,7 +125,7 @@ final class CacheTest {
             fetched(1, 5),
             file("cache/onednn-3.11-1.5.13/libdnnl.so.3", 6),
             file(base(0), 7),
-            file("cache/cuda/cuda-redist-13.1-linux-x86_64/libcublas.so.13", 8));
+            file("cache/toy/toy-13.1/libtoy.so.13", 8));
     for (int i = 0; i < oldestFirst.size(); i++) {
       add(cache(8 * SIZE), i + 1, SIZE).run();
       assertThat(oldestFirst.stream().filter(Files::exists))
@@ -201,8 +201,8 @@ final class CacheTest {
     List<Path> own =
         List.of(
             file("cache/tokenizers-0.20.3/mine.so", 1),
-            file("cache/cuda/cuda-12.4/libcudart.so.12", 1),
-            file("cache/cuda/driver-550/nvrtc-12/a.cubin", 1),
+            file("cache/toy/toy-12.4/libtoy.so.12", 1),
+            file("cache/toy/driver-550/compiler-12/a.bin", 1),
             file("cache/classes-mine.jsa", 1));
     add(cache(0), 1, SIZE).run();
     assertThat(cache(0).clean(_ -> true, Notices.asLines(notices::add))).hasSize(1);
@@ -309,8 +309,8 @@ final class CacheTest {
             "cache/bases/mine.q4_0",
             "cache/digests/list.txt",
             "cache/jdks/" + "3".repeat(32) + "/bin/java",
-            "cache/cuda-12.4/libcudart.so.12",
-            "cache/cuda/onednn-3/libdnnl.so",
+            "cache/toy-12.4/libtoy.so.12",
+            "cache/toy/onednn-3/libdnnl.so",
             "cache/tokenizers-0.40.0/mine.so/a.txt",
             "cache/files/" + "3".repeat(32) + "/content/mine.txt",
             "cache/tokenizers-0.40.0/README.md",

@@ -2,10 +2,11 @@ package org.estafette.bench.gpu;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.device.ConvolutionShape;
 import org.estafette.device.DeviceVector;
-import org.estafette.device.GroupShape;
-import org.estafette.kernel.Windows;
+import org.estafette.device.image.ConvolutionShape;
+import org.estafette.device.image.GroupShape;
+import org.estafette.device.image.ImageOps;
+import org.estafette.kernel.image.Windows;
 
 /** Cases for the operations on images. */
 final class ImageCases {
@@ -47,15 +48,15 @@ final class ImageCases {
               DeviceVector x = s.of(in);
               DeviceVector w = s.of(weight);
               DeviceVector dOut = s.of(d);
-              DeviceVector scratch = s.empty(s.device.images().convolutionScratch(c));
+              DeviceVector scratch = s.empty(ImageOps.of(s.device).convolutionScratch(c));
               DeviceVector out = s.empty(c.outSize());
-              s.device.images().convolution(out, x, w, scratch, c);
+              ImageOps.of(s.device).convolution(out, x, w, scratch, c);
               s.result(out);
               DeviceVector dWeight = s.of(weight);
-              s.device.images().convolutionWeightGradient(dWeight, dOut, x, scratch, c);
+              ImageOps.of(s.device).convolutionWeightGradient(dWeight, dOut, x, scratch, c);
               s.result(dWeight);
               DeviceVector dIn = s.empty(c.inSize());
-              s.device.images().convolutionInputGradient(dIn, dOut, w, scratch, c);
+              ImageOps.of(s.device).convolutionInputGradient(dIn, dOut, w, scratch, c);
               s.result(dIn);
             }));
   }
@@ -76,15 +77,15 @@ final class ImageCases {
               DeviceVector dOut = s.of(d);
               DeviceVector out = s.empty(outs);
               DeviceVector dIn = s.empty(in.length);
-              s.device.images().averagePool(out, x, w, images);
+              ImageOps.of(s.device).averagePool(out, x, w, images);
               s.result(out);
-              s.device.images().averagePoolBackward(dIn, dOut, w, images);
+              ImageOps.of(s.device).averagePoolBackward(dIn, dOut, w, images);
               s.result(dIn);
-              s.device.images().maxPool(out, x, w, images);
+              ImageOps.of(s.device).maxPool(out, x, w, images);
               s.result(out);
-              s.device.images().maxPoolBackward(dIn, dOut, out, x, w, images);
+              ImageOps.of(s.device).maxPoolBackward(dIn, dOut, out, x, w, images);
               s.result(dIn);
-              s.device.images().relu(x, in.length);
+              ImageOps.of(s.device).relu(x, in.length);
               s.result(x);
             }));
   }
@@ -103,7 +104,7 @@ final class ImageCases {
               DeviceVector out = s.empty(g.size());
               DeviceVector mean = s.empty(g.kept());
               DeviceVector rstd = s.empty(g.kept());
-              s.device.images().groupNorm(out, mean, rstd, x, gamma, s.of(shift), g);
+              ImageOps.of(s.device).groupNorm(out, mean, rstd, x, gamma, s.of(shift), g);
               s.result(out);
               s.result(mean);
               s.result(rstd);
@@ -111,8 +112,7 @@ final class ImageCases {
               DeviceVector dGamma = s.of(shift);
               DeviceVector dBeta = s.of(shift);
               DeviceVector work = s.empty(2L * g.channels());
-              s.device
-                  .images()
+              ImageOps.of(s.device)
                   .groupNormBackward(dOut, dGamma, dBeta, dOut, x, mean, rstd, gamma, work, g);
               s.result(dOut);
               s.result(dGamma);

@@ -24,9 +24,10 @@ import org.estafette.device.DeviceUse;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.device.FrozenMatrix;
-import org.estafette.device.GroupShape;
 import org.estafette.device.PendingCopy;
 import org.estafette.device.cuda.Emulation;
+import org.estafette.device.image.GroupShape;
+import org.estafette.device.image.ImageOps;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
@@ -352,7 +353,7 @@ class EmulatedGpuTest extends GpuContract {
       }
       device.upload(pairs, 0, n, in);
       device.fill(gamma, 1);
-      device.images().groupNorm(out, mean, rstd, in, gamma, beta, shape);
+      ImageOps.of(device).groupNorm(out, mean, rstd, in, gamma, beta, shape);
       float[] normed = new float[n];
       device.download(out, normed, n);
       assertThat(normed[n - 2]).isCloseTo(-1, within(1e-3f));

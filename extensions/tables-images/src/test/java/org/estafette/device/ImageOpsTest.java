@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.estafette.device.image.ConvolutionShape;
+import org.estafette.device.image.GroupShape;
+import org.estafette.device.image.ImageOps;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.RowKernels;
-import org.estafette.kernel.Windows;
+import org.estafette.kernel.image.Windows;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,7 +99,7 @@ class ImageOpsTest {
             dIn[i] += (double) dOut[o] * weight[f];
             dWeight[f] += (double) dOut[o] * in[i];
           });
-      ImageOps ops = device.images();
+      ImageOps ops = ImageOps.of(device);
       long scratchSize = ops.convolutionScratch(s);
       long all = 2 * (s.inSize() + s.weightSize() + s.outSize()) + scratchSize;
       try (DeviceArena arena = device.allocate("test", all)) {
@@ -154,12 +157,12 @@ class ImageOpsTest {
     ConvolutionShape s = new ConvolutionShape(1, new Windows(4, 4, 2, 3, 3, 1, 1), 3);
     try (DeviceArena arena = device.allocate("test", 1024)) {
       DeviceVector all = arena.all();
-      assertThatThrownBy(() -> device.images().convolution(all.slice(0, 47), all, all, all, s))
+      assertThatThrownBy(() -> ImageOps.of(device).convolution(all.slice(0, 47), all, all, all, s))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("out: length=47 (expected >= 48)");
-      assertThatThrownBy(() -> device.images().convolution(all, all, all.slice(0, 1), all, s))
+      assertThatThrownBy(() -> ImageOps.of(device).convolution(all, all, all.slice(0, 1), all, s))
           .hasMessageContaining("weight: length=1 (expected >= 54)");
-      assertThatThrownBy(() -> device.images().maxPool(all, all, s.windows(), 1))
+      assertThatThrownBy(() -> ImageOps.of(device).maxPool(all, all, s.windows(), 1))
           .hasMessageContaining("padding=1 (expected 0)");
       assertThat(device.squaredNorm(all)).isZero();
     }

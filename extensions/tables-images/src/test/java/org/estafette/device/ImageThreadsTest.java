@@ -5,8 +5,11 @@ import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.stream.Stream;
-import org.estafette.kernel.Windows;
+import org.estafette.device.image.ConvolutionShape;
+import org.estafette.device.image.GroupShape;
+import org.estafette.device.image.ImageOps;
 import org.estafette.kernel.image.ImageKernels;
+import org.estafette.kernel.image.Windows;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
@@ -15,7 +18,7 @@ final class ImageThreadsTest extends SharedOperations {
 
   @TestFactory
   Stream<DynamicTest> operationsShouldNotDependOnTheThreads() {
-    ImageOps ops = cpu.images();
+    ImageOps ops = ImageOps.of(cpu);
     ImageKernels k = ImageKernels.best();
     int images = 70;
     Windows tiles = Windows.tiles(10, 10, 12, 2);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.estafette.kernel.image.ImageKernels;
+import org.estafette.kernel.image.Windows;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -2,6 +2,7 @@ package org.estafette.kernel;
 
 import java.util.concurrent.TimeUnit;
 import org.estafette.kernel.image.ImageKernels;
+import org.estafette.kernel.image.Windows;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -24,7 +24,7 @@ final class CudaCache {
 
   /** {@code $XDG_CACHE_HOME/estafette/cuda}, or the folder set with {@code -Destafette.cache}. */
   static Path folder() {
-    return UserCache.cuda();
+    return UserCache.programs().resolve(CudaFolder.NAME);
   }
 
   /** An entry's content; null if it does not exist or is damaged. */

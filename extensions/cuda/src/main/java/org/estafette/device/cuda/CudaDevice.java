@@ -5,6 +5,7 @@ import static org.estafette.device.OperandChecks.span;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.List;
+import java.util.Optional;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.CodecOps;
 import org.estafette.device.ComputePrecision;
@@ -14,8 +15,8 @@ import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceUse;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.FrozenMatrix;
-import org.estafette.device.ImageOps;
 import org.estafette.device.PendingCopy;
+import org.estafette.device.image.ImageOps;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
@@ -39,7 +40,7 @@ final class CudaDevice implements Device {
   private final GpuContext gpu;
   private final boolean mixed;
   private final CudaAttention attention;
-  private final CudaImageOps images;
+
   private final CudaDecoderOps decoder;
   private final CudaCodecOps codecs;
 
@@ -47,7 +48,7 @@ final class CudaDevice implements Device {
     this.gpu = new GpuContext(runtime, ordinal, precision);
     this.mixed = gpu.mixed;
     this.attention = new CudaAttention(gpu);
-    this.images = new CudaImageOps(gpu);
+
     this.decoder = new CudaDecoderOps(gpu);
     this.codecs = new CudaCodecOps(gpu);
   }
@@ -90,12 +91,15 @@ final class CudaDevice implements Device {
   @Override
   public int preferredRows(int width) {
     long memory = gpu.runtime.driver().totalMemory(gpu.ordinal);
-    return (int) Math.clamp(memory / 2 / (BYTES_PER_ROW * width), MIN_ROWS, MAX_ROWS);
+    return Math.clamp(memory / 2 / (BYTES_PER_ROW * width), MIN_ROWS, MAX_ROWS);
   }
 
+  /** The extension for images may be missing, so nothing else here names its classes. */
   @Override
-  public ImageOps images() {
-    return images;
+  public <T> Optional<T> operations(Class<T> type) {
+    return type == ImageOps.class
+        ? Optional.of(type.cast(new CudaImageOps(gpu)))
+        : Optional.empty();
   }
 
   @Override

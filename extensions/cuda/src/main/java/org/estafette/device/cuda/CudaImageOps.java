@@ -1,14 +1,10 @@
 package org.estafette.device.cuda;
 
-import static org.estafette.device.OperandChecks.inSize;
-import static org.estafette.device.OperandChecks.outSize;
-import static org.estafette.device.OperandChecks.requireUnpadded;
-
-import org.estafette.device.ConvolutionShape;
 import org.estafette.device.DeviceVector;
-import org.estafette.device.GroupShape;
-import org.estafette.device.ImageOps;
-import org.estafette.kernel.Windows;
+import org.estafette.device.image.ConvolutionShape;
+import org.estafette.device.image.GroupShape;
+import org.estafette.device.image.ImageOps;
+import org.estafette.kernel.image.Windows;
 
 /**
  * Operations on images. Convolutions are im2col followed by matrix products. Everything except the
@@ -289,9 +285,9 @@ final class CudaImageOps implements ImageOps {
   }
 
   private void pool(String kernel, DeviceVector out, DeviceVector in, Windows w, int images) {
-    requireUnpadded(w);
-    long n = outSize(w, images);
-    long x = gpu.floatInput("in", in, inSize(w, images));
+    w.requireUnpadded();
+    long n = w.outSize(images);
+    long x = gpu.floatInput("in", in, w.inSize(images));
     long to = gpu.floatOutput("out", out, n);
     runOver(kernel, and(gpu.threadStream().with(to).and(x).and(n), w), n);
     gpu.wroteFloat(out, n);
@@ -305,10 +301,10 @@ final class CudaImageOps implements ImageOps {
       DeviceVector in,
       Windows windows,
       int images) {
-    requireUnpadded(windows);
-    long n = inSize(windows, images);
-    long d = gpu.floatInput("dOut", dOut, outSize(windows, images));
-    long y = gpu.floatInput("out", out, outSize(windows, images));
+    windows.requireUnpadded();
+    long n = windows.inSize(images);
+    long d = gpu.floatInput("dOut", dOut, windows.outSize(images));
+    long y = gpu.floatInput("out", out, windows.outSize(images));
     long x = gpu.floatInput("in", in, n);
     long to = gpu.floatOutput("dIn", dIn, n);
     ThreadStream stream = gpu.threadStream().with(to).and(d).and(y).and(x).and(n);
@@ -319,9 +315,9 @@ final class CudaImageOps implements ImageOps {
   @Override
   public void averagePoolBackward(
       DeviceVector dIn, DeviceVector dOut, Windows windows, int images) {
-    requireUnpadded(windows);
-    long n = inSize(windows, images);
-    long d = gpu.floatInput("dOut", dOut, outSize(windows, images));
+    windows.requireUnpadded();
+    long n = windows.inSize(images);
+    long d = gpu.floatInput("dOut", dOut, windows.outSize(images));
     long to = gpu.floatOutput("dIn", dIn, n);
     runOver("average_pool_backward", and(gpu.threadStream().with(to).and(d).and(n), windows), n);
     gpu.wroteFloat(dIn, n);

@@ -1,6 +1,6 @@
 package org.estafette.device.cuda;
 
-import static org.estafette.platform.CudaFiles.children;
+import static org.estafette.platform.cuda.CudaFiles.children;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,9 +25,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.UserCache;
-import org.estafette.platform.CudaFiles;
-import org.estafette.platform.CudaFiles.Library;
 import org.estafette.platform.Platform;
+import org.estafette.platform.cuda.CudaFiles;
+import org.estafette.platform.cuda.CudaFiles.Library;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,7 @@ final class CudaLibraries {
   CudaLibraries(
       Platform platform, Map<String, String> environment, Path home, @Nullable String named) {
     this.platform = platform;
-    this.files = platform.cuda();
+    this.files = new CudaFiles(platform);
     this.environment = environment;
     this.home = home;
     this.named = named;

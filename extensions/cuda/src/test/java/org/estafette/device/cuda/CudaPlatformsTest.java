@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.estafette.platform.CudaFiles;
 import org.estafette.platform.Platform;
+import org.estafette.platform.cuda.CudaFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,7 +71,8 @@ class CudaPlatformsTest {
     assertThat(libraries.nvrtc(13).name()).isEqualTo(newer);
     assertThat("nvrtc-builtins64_129.dll").startsWith(libraries.nvrtc(12).companion());
     assertThat(CudaFiles.version("nvrtc-builtins64_129.dll")).hasValue(12);
-    assertThat(Platform.WINDOWS_X86_64.cuda().nvrtc().name(13)).isEqualTo("nvrtc64_130_0.dll");
+    assertThat(new CudaFiles(Platform.WINDOWS_X86_64).nvrtc().name(13))
+        .isEqualTo("nvrtc64_130_0.dll");
   }
 
   @Test

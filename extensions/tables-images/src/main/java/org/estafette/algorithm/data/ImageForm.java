@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 
 /**
  * Size of an image. Its values are stored in (row, column, channel) order, the layout that {@link
- * org.estafette.device.ImageOps} works on.
+ * org.estafette.device.image.ImageOps} works on.
  *
  * @param height rows
  * @param width columns

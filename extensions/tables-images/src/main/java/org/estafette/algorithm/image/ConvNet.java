@@ -18,11 +18,11 @@ import org.estafette.algorithm.model.ModelWorkspace;
 import org.estafette.algorithm.model.RowsCheck;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.SliceAllocator;
-import org.estafette.device.ConvolutionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
-import org.estafette.device.GroupShape;
-import org.estafette.device.ImageOps;
+import org.estafette.device.image.ConvolutionShape;
+import org.estafette.device.image.GroupShape;
+import org.estafette.device.image.ImageOps;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ public final class ConvNet implements Classifier, InputGradients {
       throw new IllegalArgumentException("batch=" + batch + " (expected >= 1)");
     }
     this.device = device;
-    this.ops = device.images();
+    this.ops = ImageOps.of(device);
     this.config = config;
     this.layout = config.layout();
     this.batch = batch;

@@ -2,7 +2,7 @@ package org.estafette.algorithm.image;
 
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.DeviceVector;
-import org.estafette.device.ImageOps;
+import org.estafette.device.image.ImageOps;
 
 /** The activations of a {@link ConvNet} for a few images, as slices of one allocation. */
 final class ConvNetActivations {

@@ -1,9 +1,9 @@
 package org.estafette.algorithm.image;
 
 import org.estafette.algorithm.data.ImageForm;
-import org.estafette.device.ConvolutionShape;
-import org.estafette.device.GroupShape;
-import org.estafette.kernel.Windows;
+import org.estafette.device.image.ConvolutionShape;
+import org.estafette.device.image.GroupShape;
+import org.estafette.kernel.image.Windows;
 import org.jspecify.annotations.Nullable;
 
 /** How many images go through a {@link ConvNet} at once, and all sizes that follow from that. */

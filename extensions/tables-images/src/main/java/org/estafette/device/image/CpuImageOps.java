@@ -1,22 +1,17 @@
 package org.estafette.device.image;
 
-import static org.estafette.device.OperandChecks.inSize;
 import static org.estafette.device.OperandChecks.need;
-import static org.estafette.device.OperandChecks.outSize;
-import static org.estafette.device.OperandChecks.requireUnpadded;
 
 import com.google.auto.service.AutoService;
-import org.estafette.device.ConvolutionShape;
+import org.estafette.device.CpuOperations;
 import org.estafette.device.DeviceVector;
-import org.estafette.device.GroupShape;
-import org.estafette.device.ImageOps;
 import org.estafette.kernel.Gemm;
 import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.Piece;
-import org.estafette.kernel.Windows;
 import org.estafette.kernel.image.ImageKernels;
 import org.estafette.kernel.image.ParallelImageKernels;
+import org.estafette.kernel.image.Windows;
 
 /**
  * Operations on images on the CPU. A convolution unfolds as many windows as fit in the L2 cache
@@ -48,8 +43,8 @@ public final class CpuImageOps implements ImageOps {
   }
 
   /** Offers them to the CPU's device. */
-  @AutoService(ImageOps.OnCpu.class)
-  public static final class Provider implements ImageOps.OnCpu {
+  @AutoService(CpuOperations.class)
+  public static final class Provider implements CpuOperations {
     @Override
     public ImageOps create(Gemm gemm, boolean scalar) {
       return new CpuImageOps(gemm, scalar ? ImageKernels.scalar() : ImageKernels.best());
@@ -238,10 +233,10 @@ public final class CpuImageOps implements ImageOps {
 
   @Override
   public void maxPool(DeviceVector out, DeviceVector in, Windows windows, int images) {
-    requireUnpadded(windows);
+    windows.requireUnpadded();
     kernels.maxPool(
-        need("out", out, outSize(windows, images)),
-        need("in", in, inSize(windows, images)),
+        need("out", out, windows.outSize(images)),
+        need("in", in, windows.inSize(images)),
         windows,
         images);
   }
@@ -254,22 +249,22 @@ public final class CpuImageOps implements ImageOps {
       DeviceVector in,
       Windows windows,
       int images) {
-    requireUnpadded(windows);
+    windows.requireUnpadded();
     kernels.maxPoolBackward(
-        need("dIn", dIn, inSize(windows, images)),
-        need("dOut", dOut, outSize(windows, images)),
-        need("out", out, outSize(windows, images)),
-        need("in", in, inSize(windows, images)),
+        need("dIn", dIn, windows.inSize(images)),
+        need("dOut", dOut, windows.outSize(images)),
+        need("out", out, windows.outSize(images)),
+        need("in", in, windows.inSize(images)),
         windows,
         images);
   }
 
   @Override
   public void averagePool(DeviceVector out, DeviceVector in, Windows windows, int images) {
-    requireUnpadded(windows);
+    windows.requireUnpadded();
     kernels.averagePool(
-        need("out", out, outSize(windows, images)),
-        need("in", in, inSize(windows, images)),
+        need("out", out, windows.outSize(images)),
+        need("in", in, windows.inSize(images)),
         windows,
         images);
   }
@@ -277,10 +272,10 @@ public final class CpuImageOps implements ImageOps {
   @Override
   public void averagePoolBackward(
       DeviceVector dIn, DeviceVector dOut, Windows windows, int images) {
-    requireUnpadded(windows);
+    windows.requireUnpadded();
     kernels.averagePoolBackward(
-        need("dIn", dIn, inSize(windows, images)),
-        need("dOut", dOut, outSize(windows, images)),
+        need("dIn", dIn, windows.inSize(images)),
+        need("dOut", dOut, windows.outSize(images)),
         windows,
         images);
   }

@@ -6,7 +6,6 @@ import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.kernel.KernelCase;
 import org.estafette.kernel.KernelCheck;
-import org.estafette.kernel.Windows;
 
 /** What {@link KernelCheck} asks of the kernels for images: each of their methods. */
 @AutoService(KernelCheck.Part.class)

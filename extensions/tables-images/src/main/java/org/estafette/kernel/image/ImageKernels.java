@@ -1,7 +1,6 @@
 package org.estafette.kernel.image;
 
 import org.estafette.kernel.RowKernels;
-import org.estafette.kernel.Windows;
 
 /**
  * The operations on images other than matrix products, on float32 at absolute addresses. Images are

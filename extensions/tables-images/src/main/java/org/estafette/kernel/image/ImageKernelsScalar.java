@@ -1,7 +1,6 @@
 package org.estafette.kernel.image;
 
 import org.estafette.kernel.RawMemory;
-import org.estafette.kernel.Windows;
 
 /** {@link ImageKernels} as plain loops, with sums in float64. */
 final class ImageKernelsScalar implements ImageKernels {

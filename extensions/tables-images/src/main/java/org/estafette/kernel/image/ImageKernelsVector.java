@@ -7,7 +7,6 @@ import jdk.incubator.vector.VectorMask;
 import org.estafette.kernel.Lanes;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.RowKernelsVector;
-import org.estafette.kernel.Windows;
 
 /** {@link ImageKernels} with the Vector API, vectorised over the channels. */
 final class ImageKernelsVector implements ImageKernels {

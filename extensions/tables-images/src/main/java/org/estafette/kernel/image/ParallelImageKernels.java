@@ -1,7 +1,6 @@
 package org.estafette.kernel.image;
 
 import org.estafette.kernel.KernelCall;
-import org.estafette.kernel.Windows;
 
 /**
  * {@link ImageKernels} on the {@link ComputeThreads}, in pieces of whole images. Unfolding and

@@ -1,4 +1,4 @@
-package org.estafette.kernel;
+package org.estafette.kernel.image;
 
 import java.util.Locale;
 
@@ -101,5 +101,22 @@ public record Windows(
   /** Whether the windows are exactly the pixels in order, so that no unfolding is needed. */
   public boolean isPixels() {
     return windowHeight == 1 && windowWidth == 1 && stride == 1 && padding == 0;
+  }
+
+  /** Elements of a pooling operation's input. */
+  public long inSize(int images) {
+    return (long) images * imageSize();
+  }
+
+  /** Elements of a pooling operation's output. */
+  public long outSize(int images) {
+    return (long) images * count() * channels;
+  }
+
+  /** Rejects padding, which pooling does not support. */
+  public void requireUnpadded() {
+    if (padding != 0) {
+      throw new IllegalArgumentException("pooling with padding=" + padding + " (expected 0)");
+    }
   }
 }

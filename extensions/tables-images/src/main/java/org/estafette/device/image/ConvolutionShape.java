@@ -1,7 +1,7 @@
-package org.estafette.device;
+package org.estafette.device.image;
 
 import java.util.Locale;
-import org.estafette.kernel.Windows;
+import org.estafette.kernel.image.Windows;
 
 /**
  * Dimensions of a convolution.

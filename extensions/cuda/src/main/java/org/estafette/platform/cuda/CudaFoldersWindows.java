@@ -1,6 +1,6 @@
-package org.estafette.platform;
+package org.estafette.platform.cuda;
 
-import static org.estafette.platform.CudaFiles.children;
+import static org.estafette.platform.cuda.CudaFiles.children;
 
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

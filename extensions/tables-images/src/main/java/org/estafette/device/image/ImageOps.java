@@ -1,7 +1,8 @@
-package org.estafette.device;
+package org.estafette.device.image;
 
-import org.estafette.kernel.Gemm;
-import org.estafette.kernel.Windows;
+import org.estafette.device.Device;
+import org.estafette.device.DeviceVector;
+import org.estafette.kernel.image.Windows;
 
 /**
  * A device's operations on images. The conventions of {@link Device} apply.
@@ -12,10 +13,15 @@ import org.estafette.kernel.Windows;
  * channel × row × column.
  */
 public interface ImageOps {
-  /** The service that has these operations for the CPU. */
-  interface OnCpu {
-    /** With the scalar kernels, or with the fastest. */
-    ImageOps create(Gemm gemm, boolean scalar);
+  /** The operations of that device. */
+  static ImageOps of(Device device) {
+    return device
+        .operations(ImageOps.class)
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "device="
+                    + device.name()
+                    + " has no operations on images (expected one that has, such as cpu)"));
   }
 
   /** Elements of working space that the convolution and its two gradients need. */

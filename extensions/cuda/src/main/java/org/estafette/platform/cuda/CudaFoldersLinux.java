@@ -1,6 +1,6 @@
-package org.estafette.platform;
+package org.estafette.platform.cuda;
 
-import static org.estafette.platform.CudaFiles.children;
+import static org.estafette.platform.cuda.CudaFiles.children;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.estafette.platform.Platform;
 
 /**
  * Where CUDA's toolkit may be on Linux: CUDA_HOME and CUDA_PATH, LD_LIBRARY_PATH, /usr/local/cuda*,

@@ -1,4 +1,4 @@
-package org.estafette.platform;
+package org.estafette.platform.cuda;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.estafette.platform.Platform;
 
 /** What the CUDA libraries are called on one platform, and in which folders they may be. */
 public final class CudaFiles {
@@ -37,7 +38,7 @@ public final class CudaFiles {
 
   private final Platform platform;
 
-  CudaFiles(Platform platform) {
+  public CudaFiles(Platform platform) {
     this.platform = platform;
   }
 

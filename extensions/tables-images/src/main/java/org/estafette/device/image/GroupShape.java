@@ -1,4 +1,4 @@
-package org.estafette.device;
+package org.estafette.device.image;
 
 import java.util.Locale;
 
