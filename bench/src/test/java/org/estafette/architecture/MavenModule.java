@@ -25,20 +25,19 @@ enum MavenModule {
           "training.feature.stages.parts",
           "actor.stage",
           "extension.stages"),
-      ACTORS),
+      CLI),
   PATHS(
       List.of(
           "algorithm.path.modules", "training.feature.paths", "actor.module", "extension.paths"),
-      ACTORS),
-  CORE_MODELS(
-      List.of("algorithm.train.core", "training.feature.core", "extension.cores"), TRAINING),
+      CLI),
+  CORE_MODELS(List.of("algorithm.train.core", "training.feature.core", "extension.cores"), CLI),
   REGIONS(
       List.of(
           "algorithm.server.region",
           "training.feature.regions",
           "actor.region",
           "extension.regions"),
-      ACTORS),
+      CLI),
   PRIVACY(
       List.of(
           "algorithm.privacy",
