@@ -1,5 +1,6 @@
 package org.estafette.promise;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.JavaType;
@@ -11,6 +12,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.estafette.training.record.FolderOverview;
 import org.estafette.training.record.Metric;
+import org.estafette.training.record.extra.Extras;
+import org.estafette.training.record.extra.Output;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.sweep.Standings;
 import org.estafette.training.sweep.Trial;
@@ -32,6 +35,9 @@ final class RecordFields {
     RecordFields found = new RecordFields();
     found.add("summary.json ", Summary.class);
     found.add("metrics.jsonl ", Metric.class);
+    found.addExtras("summary.json ", Output.SUMMARY);
+    found.addExtras("metrics.jsonl (type=progress)", Output.PROGRESS);
+    found.addExtras("metrics.jsonl (type=progress)", Output.VALIDATION);
     found.add("runs ", FolderOverview.class);
     found.add("sweep best ", Trial.class);
     found.add("sweep tunability ", Standings.Figures.class);
@@ -39,6 +45,10 @@ final class RecordFields {
     found.add("cache clean ", Class.forName("org.estafette.cli.setup.CacheListing$Cleaning"));
     found.add("topology ", Class.forName("org.estafette.cli.topology.TopologyReport"));
     return found.fields;
+  }
+
+  private void addExtras(String path, Output output) {
+    Extras.declared(output).forEach((name, type) -> add(path + "." + name, type));
   }
 
   private void add(String path, Class<?> type) {
@@ -63,7 +73,9 @@ final class RecordFields {
     } else if (raw.isRecord()) {
       for (BeanPropertyDefinition field :
           MAPPER.getSerializationConfig().introspect(type).findProperties()) {
-        add(path + "." + field.getName(), field.getPrimaryType());
+        if (!field.getPrimaryMember().hasAnnotation(JsonAnyGetter.class)) {
+          add(path + "." + field.getName(), field.getPrimaryType());
+        }
       }
     } else {
       fields.add(path + " " + kind(raw));

@@ -86,7 +86,7 @@ final class PreferencesTest {
   }
 
   private static double coreLoss(Path run) throws Exception {
-    return Summary.read(run.resolve("summary.json")).coreLoss();
+    return (Double) Summary.read(run.resolve("summary.json")).extras().get("core_loss");
   }
 
   private static JsonNode evaluate(Object... words) throws Exception {

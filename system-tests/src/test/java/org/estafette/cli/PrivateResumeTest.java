@@ -11,11 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.estafette.training.config.Releases;
-import org.estafette.training.record.summary.PrivacySpent;
+import org.estafette.training.feature.privacy.PrivacySpent;
 import org.estafette.training.record.summary.Summary;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,7 +75,7 @@ class PrivateResumeTest {
   }
 
   private static PrivacySpent spent(Path run) throws IOException {
-    return Objects.requireNonNull(Summary.read(run.resolve("summary.json")).privacy());
+    return PrivacySpent.in(Summary.read(run.resolve("summary.json")).extras()).orElseThrow();
   }
 
   private static String released(String options) {

@@ -6,26 +6,28 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import org.estafette.actor.protocol.RunEnd;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.monitor.LiveEvent;
 import org.estafette.training.monitor.RunState;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.monitor.RunView;
-import org.estafette.training.monitor.StageStatus;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.extra.ReportExtension;
 import org.estafette.training.record.summary.Exchanges;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,7 @@ final class TrainingMeters implements AutoCloseable {
   private final MeterRegistry registry;
   private final WorkerMeters workers;
   private final MultiGauge reports;
-  private final MultiGauge stages;
+  private final Map<String, MultiGauge> ofExtensions = new ConcurrentHashMap<>();
   private final MultiGauge figures;
   private final DistributionSummary staleness;
   private final Timer rounds;
@@ -63,10 +65,7 @@ final class TrainingMeters implements AutoCloseable {
             .description(
                 "Time of this scrape; the labels say which run it is, and how it has ended")
             .register(registry);
-    this.stages =
-        MultiGauge.builder("estafette.stage.busy.ratio")
-            .description("Share of its recent time in which a stage computed")
-            .register(registry);
+
     this.figures =
         MultiGauge.builder("estafette.figure")
             .description("A figure that a loss or trainer reports; mean over the workers")
@@ -294,12 +293,7 @@ final class TrainingMeters implements AutoCloseable {
         .forEach(reason ->
             pushes("refused", reason, s -> s.pushes().refused().getOrDefault(reason, 0L)));
     workers.refresh(view.workers(), status.progress().seconds());
-    List<MultiGauge.Row<?>> rows = new ArrayList<>();
-    for (StageStatus s : Objects.requireNonNullElse(status.stages(), List.<StageStatus>of())) {
-      Tags tags = Tags.of("chain", s.chain(), "stage", String.valueOf(s.stage()));
-      rows.add(MultiGauge.Row.of(tags, Objects.requireNonNullElse(s.busy(), Double.NaN)));
-    }
-    stages.register(rows, true);
+    refreshExtensions();
     List<MultiGauge.Row<?>> named = new ArrayList<>();
     Telemetry telemetry = status.telemetry();
     if (telemetry != null) {
@@ -317,5 +311,22 @@ final class TrainingMeters implements AutoCloseable {
     } catch (Exception e) {
       throw new IllegalStateException("could not unsubscribe from the run's events", e);
     }
+  }
+
+  private void refreshExtensions() {
+    Map<String, List<MultiGauge.Row<?>>> rows = new HashMap<>();
+    for (ReportExtension one : Extensions.all(ReportExtension.class)) {
+      for (ReportExtension.Reading r : one.readings(status.extras())) {
+        ofExtensions.computeIfAbsent(
+            r.gauge(),
+            name -> MultiGauge.builder(name).description(r.description()).register(registry));
+        Tags tags =
+            Tags.of(
+                r.tags().entrySet().stream().map(e -> Tag.of(e.getKey(), e.getValue())).toList());
+        rows.computeIfAbsent(r.gauge(), _ -> new ArrayList<>())
+            .add(MultiGauge.Row.of(tags, r.value()));
+      }
+    }
+    ofExtensions.forEach((name, gauge) -> gauge.register(rows.getOrDefault(name, List.of()), true));
   }
 }

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.protocol.RunEnd;
-import org.estafette.algorithm.model.Score;
 import org.estafette.device.ProcessMemory;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
@@ -34,7 +33,6 @@ import org.estafette.training.record.Report;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.summary.FineTuneResult;
 import org.estafette.training.record.summary.MachineInfo;
-import org.estafette.training.record.summary.PrivacySpent;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.record.summary.Verdict;
 import org.estafette.training.record.summary.WorkerDoubt;
@@ -122,7 +120,7 @@ public final class RecordedRun implements AutoCloseable {
         monitor.follow(new IdenticalLosses(notices));
       }
       parts.privacy().start(folder, parts.budget(), !fenced, notices);
-      parts.privacy().account().ifPresent(account -> monitor.reportPrivacy(account::epsilon));
+      parts.privacy().account().ifPresent(account -> monitor.report(account::fields));
       if (resumed != null) {
         ResumedRecords records = new ResumedRecords(folder, resumed, past);
         records.restore(monitor, metrics, board);
@@ -312,7 +310,7 @@ public final class RecordedRun implements AutoCloseable {
     FineTuneResult whole = fineTune != null && fineTune.complete() ? fineTune : null;
     Long estimate = parts.memory().map(MemoryEstimate::bytes).orElse(null);
     OptionalLong peak = ProcessMemory.peak();
-    Score core = end.validated().core();
+
     Summary summary =
         new Summary(
             config.strategy(),
@@ -334,7 +332,7 @@ public final class RecordedRun implements AutoCloseable {
             end.updates().exchanges(),
             end.updates().wasted(),
             monitor.trainingLoss().byWorker(),
-            privacy(end),
+            monitor.summaryExtras(),
             Summary.versions(SoftwareVersions.all()),
             Summary.runningJdk(),
             MachineInfo.here(),
@@ -342,8 +340,6 @@ public final class RecordedRun implements AutoCloseable {
             estimate,
             estimate != null && peak.isPresent() ? (Long) peak.getAsLong() : null,
             monitor.machines().links(),
-            core == null ? null : core.loss(),
-            core == null || !core.classifies() ? null : core.accuracy(),
             monitor.work().plannedTokens(),
             end.localSteps(),
             doubts,
@@ -388,12 +384,6 @@ public final class RecordedRun implements AutoCloseable {
     }
     Path earlier = checkpoints.upTo(version);
     return earlier == null ? null : relative(folder, earlier);
-  }
-
-  private @Nullable PrivacySpent privacy(RunMonitor.Snapshot end) {
-    return end.epsilon() == null
-        ? null
-        : parts.privacy().account().orElseThrow().spent(end.epsilon());
   }
 
   private static String relative(RunFolder folder, Path checkpoint) {

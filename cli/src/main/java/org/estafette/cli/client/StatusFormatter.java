@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import org.estafette.algorithm.model.LayerRange;
 import org.estafette.training.config.StrategyWords;
 import org.estafette.training.monitor.RunStatus;
-import org.estafette.training.monitor.StageStatus;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardProgress;
 import org.estafette.training.record.RewardText;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.extra.Extras;
+import org.estafette.training.record.extra.Place;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.Pushes;
 import org.jspecify.annotations.Nullable;
@@ -84,17 +84,14 @@ public final class StatusFormatter {
       }
     }
     fact(lines, "workers", workers(s));
-    if (s.stages() != null) {
-      s.stages().forEach(stage -> fact(lines, "stage", stage(stage)));
-    }
+    Extras.lines(Place.STATUS_WORKERS, s.extras())
+        .forEach(line -> fact(lines, line.label(), line.text()));
     fact(lines, "pushes", pushes(s.pushes()) + "; version " + s.version());
     fact(
         lines,
         "staleness",
         String.format(Locale.ROOT, "mean %.1f, max %d", s.staleness().mean(), s.staleness().max()));
-    if (s.epsilon() != null) {
-      fact(lines, "privacy", String.format(Locale.ROOT, "epsilon %.2f spent", s.epsilon()));
-    }
+    Extras.lines(Place.STATUS, s.extras()).forEach(line -> fact(lines, line.label(), line.text()));
     Exchanges e = s.exchanges();
     if (e != null) {
       fact(
@@ -160,17 +157,6 @@ public final class StatusFormatter {
         + (s.crew().restarts() == 0
             ? ""
             : ", " + s.crew().restarts() + (s.crew().restarts() == 1 ? " restart" : " restarts"));
-  }
-
-  private static String stage(StageStatus s) {
-    return String.format(
-        Locale.ROOT,
-        "%d of %s: %s on %s%s",
-        s.stage(),
-        s.chain(),
-        new LayerRange(s.firstLayer(), s.lastLayer() + 1),
-        s.host(),
-        s.busy() == null ? "" : ", " + NumberFormats.percent(s.busy()) + " busy");
   }
 
   private static String pushes(Pushes p) {

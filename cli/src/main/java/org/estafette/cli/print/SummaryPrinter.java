@@ -30,11 +30,12 @@ import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.ShareText;
+import org.estafette.training.record.extra.Extras;
+import org.estafette.training.record.extra.Place;
 import org.estafette.training.record.summary.AnswerShares;
 import org.estafette.training.record.summary.BytesPerToken;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.FineTuneResult;
-import org.estafette.training.record.summary.PrivacySpent;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.record.summary.Verdict;
 import org.estafette.training.record.summary.WorkerDoubt;
@@ -56,9 +57,7 @@ public final class SummaryPrinter {
       @Nullable Path checkpoint) {
     out.println();
     headline(out, detail == Detail.VERBOSE ? StrategyWords.of(s.strategy()) + ":" : "trained  ", s);
-    if (s.coreLoss() != null) {
-      out.println("  core      validation " + validation(s.coreLoss(), s.coreAccuracy()));
-    }
+    extras(out, Place.SUMMARY_SCORES, s);
     s.sourceLosses()
         .forEach((source, loss) ->
             out.println(
@@ -79,7 +78,8 @@ public final class SummaryPrinter {
     }
     shares(out, s);
 
-    fairnessAndPrivacy(out, s);
+    fairness(out, s);
+    extras(out, Place.SUMMARY, s);
     if (s.workerRestarts() > 0) {
       out.printf(
           Locale.ROOT,
@@ -294,7 +294,7 @@ public final class SummaryPrinter {
                         : "")));
   }
 
-  private static void fairnessAndPrivacy(PrintStream out, Summary s) {
+  private static void fairness(PrintStream out, Summary s) {
     WorkerLosses losses = s.workerLosses();
     if (losses != null && losses.each().size() > 1) {
       out.printf(
@@ -304,16 +304,11 @@ public final class SummaryPrinter {
           losses.worstLoss(),
           losses.worst());
     }
-    PrivacySpent privacy = s.privacy();
-    if (privacy != null) {
-      out.printf(
-          Locale.ROOT,
-          "  privacy   epsilon %.2f of %.2f for delta %.1e, after %d rounds%n",
-          privacy.epsilon(),
-          privacy.budget(),
-          privacy.delta(),
-          privacy.rounds());
-    }
+  }
+
+  private static void extras(PrintStream out, Place place, Summary s) {
+    Extras.lines(place, s.extras())
+        .forEach(line -> out.printf(Locale.ROOT, "  %-9s %s%n", line.label(), line.text()));
   }
 
   private static void refusals(PrintStream out, Summary s) {

@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.algorithm.reward.RewardFigures;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
+import org.estafette.training.record.extra.Extras;
+import org.estafette.training.record.extra.Place;
 import org.estafette.training.record.summary.BytesPerToken;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.Pushes;
@@ -100,9 +103,7 @@ final class ProgressLine {
     } else if (point.pushes().refusals() > 0) {
       line.append("  refused ").append(NumberFormats.count(point.pushes().refusals()));
     }
-    if (point.epsilon() != null) {
-      line.append(String.format(Locale.ROOT, "  epsilon %.2f", point.epsilon()));
-    }
+    words(Place.PROGRESS, point.extras()).forEach(text -> line.append(GAP).append(text));
     if (!Double.isNaN(view.etaSeconds())) {
       line.append("  ETA ").append(NumberFormats.duration(view.etaSeconds()));
     }
@@ -152,9 +153,7 @@ final class ProgressLine {
     } else if (point.pushes().refusals() > 0) {
       pieces.add(new Piece(NumberFormats.count(point.pushes().refusals()) + " refused", 6, "33"));
     }
-    if (point.epsilon() != null) {
-      pieces.add(new Piece(String.format(Locale.ROOT, "ε %.2f", point.epsilon()), 6, ""));
-    }
+    words(Place.TERMINAL, point.extras()).forEach(text -> pieces.add(new Piece(text, 6, "")));
     pieces.add(new Piece(point.workers() + (point.workers() == 1 ? " worker" : " workers"), 1, ""));
     if (!Double.isNaN(view.etaSeconds())) {
       pieces.add(new Piece("ETA " + clock(view.etaSeconds()), 6, "36"));
@@ -198,9 +197,8 @@ final class ProgressLine {
     if (view.validationAccuracy() != null) {
       line.append("  accuracy ").append(NumberFormats.percent(view.validationAccuracy()));
     }
-    if (view.coreLoss() != null) {
-      line.append("  core ").append(NumberFormats.loss(view.coreLoss()));
-    }
+    words(Place.PROGRESS_SCORES, view.validatedExtras())
+        .forEach(text -> line.append(GAP).append(text));
     line.append("  tokens/s ").append(NumberFormats.count(point.tokensPerSecond()));
   }
 
@@ -215,10 +213,13 @@ final class ProgressLine {
     if (view.validationAccuracy() != null) {
       pieces.add(new Piece("acc " + NumberFormats.percent(view.validationAccuracy()), 8, "1"));
     }
-    if (view.coreLoss() != null) {
-      pieces.add(new Piece("core " + NumberFormats.loss(view.coreLoss()), 8, "1"));
-    }
+    words(Place.PROGRESS_SCORES, view.validatedExtras())
+        .forEach(text -> pieces.add(new Piece(text, 8, "1")));
     pieces.add(new Piece(NumberFormats.count(point.tokensPerSecond()) + " tok/s", 5, ""));
+  }
+
+  private static Stream<String> words(Place place, Map<String, Object> extras) {
+    return Extras.lines(place, extras).stream().map(line -> line.label() + " " + line.text());
   }
 
   /** The pieces for the figures of a run with rewards. */

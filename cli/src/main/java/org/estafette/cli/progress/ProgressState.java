@@ -1,5 +1,6 @@
 package org.estafette.cli.progress;
 
+import java.util.Map;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ final class ProgressState {
   private long targetTokens;
   private @Nullable Double validationLoss;
   private @Nullable Double validationAccuracy;
-  private @Nullable Double coreLoss;
+  private Map<String, Object> validatedExtras = Map.of();
   private @Nullable TaskScore heldOut;
   private double eta = Double.NaN;
 
@@ -29,10 +30,10 @@ final class ProgressState {
     if (point.validationLoss() != null) {
       validationLoss = point.validationLoss();
       validationAccuracy = point.validationAccuracy();
-      coreLoss = point.coreLoss();
+      validatedExtras = point.extras();
     }
     heldOut = point.heldOut() == null ? heldOut : point.heldOut();
     return new ProgressView(
-        point, validationLoss, validationAccuracy, coreLoss, heldOut, targetTokens, eta);
+        point, validationLoss, validationAccuracy, validatedExtras, heldOut, targetTokens, eta);
   }
 }

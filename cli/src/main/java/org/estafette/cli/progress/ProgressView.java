@@ -1,5 +1,6 @@
 package org.estafette.cli.progress;
 
+import java.util.Map;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param validationLoss the last one measured; null before the first
  * @param validationAccuracy the last one measured, 0 … 1; null before the first, and if the model
  *     is not a classifier
- * @param coreLoss the last one measured of the model's core; null if there is none
+ * @param validatedExtras the fields of extensions at the last validation
  * @param heldOut the last score of a run with rewards; null if there is none
  * @param targetTokens tokens at which the run ends; 0 if it has no end
  * @param etaSeconds estimated remaining time; NaN if unknown
@@ -20,7 +21,7 @@ record ProgressView(
     Metric.ProgressPoint point,
     @Nullable Double validationLoss,
     @Nullable Double validationAccuracy,
-    @Nullable Double coreLoss,
+    Map<String, Object> validatedExtras,
     @Nullable TaskScore heldOut,
     long targetTokens,
     double etaSeconds) {

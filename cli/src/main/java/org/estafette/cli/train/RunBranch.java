@@ -74,7 +74,9 @@ final class RunBranch {
     }
     // The later rounds of a private run have spent budget too, and only this may tell how much.
     boolean spent =
-        MetricsEnd.lastPoint(log, _ -> true).map(p -> p.epsilon() != null).orElse(false);
+        MetricsEnd.lastPoint(log, _ -> true)
+            .map(p -> p.extras().containsKey("epsilon"))
+            .orElse(false);
     if (spent || !from.files().contains(COUNTERS)) {
       Files.copy(log, copy);
       return;

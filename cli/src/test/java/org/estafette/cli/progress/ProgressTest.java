@@ -65,8 +65,7 @@ class ProgressTest {
                 new Exchanges(250, 3, 1, 2, 1, 0.12345),
                 null,
                 null,
-                null,
-                null,
+                Map.of(),
                 null,
                 null,
                 null,
@@ -75,7 +74,7 @@ class ProgressTest {
                 null),
             1.98,
             null,
-            null,
+            Map.of(),
             null,
             6_000_000,
             34);
@@ -124,7 +123,7 @@ class ProgressTest {
   @Test
   void shouldShowNoBarForARunWithoutAnEnd() {
     ProgressView view =
-        new ProgressView(point(2_700_000, null), null, null, null, null, 0, Double.NaN);
+        new ProgressView(point(2_700_000, null), null, null, Map.of(), null, 0, Double.NaN);
     assertThat(ProgressLine.terminal(view, VERBOSE, 120, ASCII))
         .isEqualTo(
             "step 1,350  2.70 M tokens  loss 1.9312  97,100 tok/s  126 pushes (2 refused)  stale"
@@ -135,7 +134,7 @@ class ProgressTest {
   @Test
   void shouldShowTheAccuracyOfAModelThatClassifies() {
     ProgressView view =
-        new ProgressView(point(2_700_000, null), 1.25, 0.5409, null, null, 6_000_000, 34);
+        new ProgressView(point(2_700_000, null), 1.25, 0.5409, Map.of(), null, 6_000_000, 34);
     assertThat(ProgressLine.terminal(view, VERBOSE, 160, ASCII)).contains("val 1.2500  acc 54.1 %");
     assertThat(ProgressLine.plain(view, VERBOSE))
         .contains("validation 1.2500  accuracy 54.1 %  tokens/s");
@@ -268,7 +267,7 @@ class ProgressTest {
   }
 
   private static ProgressView view(long tokens, Double validation) {
-    return new ProgressView(point(tokens, null), validation, null, null, null, 6_000_000, 34);
+    return new ProgressView(point(tokens, null), validation, null, Map.of(), null, 6_000_000, 34);
   }
 
   private static Metric.ProgressPoint point(long tokens, Double validation) {

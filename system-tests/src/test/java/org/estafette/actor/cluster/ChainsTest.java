@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -29,6 +28,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.https.HttpsDialer;
 import org.estafette.actor.protocol.RunEnd;
+import org.estafette.actor.stage.StageStatus;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.stage.chain.StageWork;
 import org.estafette.notice.Notices;
@@ -43,7 +43,6 @@ import org.estafette.training.memory.Placement;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.RunState;
-import org.estafette.training.monitor.StageStatus;
 import org.estafette.training.record.Metric;
 import org.estafette.training.run.MachinePlanner;
 import org.estafette.training.run.RunBuilder;
@@ -328,7 +327,7 @@ final class ChainsTest {
     }
 
     List<StageStatus> stages() {
-      return Objects.requireNonNullElse(coordinator.view().status().stages(), List.of());
+      return StageStatus.in(coordinator.view().status().extras());
     }
 
     private <M> Stream<M> all(Class<M> type) {

@@ -24,6 +24,7 @@ import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
+import org.estafette.actor.stage.StageStatus;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelException;
 import org.estafette.channel.SharedDriver;
@@ -242,7 +243,7 @@ final class FailoverTest {
         await().atMost(TIMEOUT).until(() -> takenOver(standby).isDone());
         StandbyRole.TakenOver after = takenOver(standby).get();
         await().atMost(TIMEOUT).until(() -> after.view().status().pushes().accepted() > 1);
-        assertThat(after.view().status().stages()).hasSize(2);
+        assertThat(StageStatus.in(after.view().status().extras())).hasSize(2);
         standby.stop(new RunEnd.Other("enough"));
         assertThat(one.result().get(40, TimeUnit.SECONDS).reason()).isEqualTo("enough");
         assertThat(other.result().get(40, TimeUnit.SECONDS).reason()).isEqualTo("enough");

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.estafette.actor.stage.StageStatus;
 import org.estafette.training.monitor.FaultStatus;
 import org.estafette.training.monitor.LiveEvent;
 import org.estafette.training.monitor.MetricsHistory;
@@ -14,7 +15,6 @@ import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.RunState;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.monitor.RunView;
-import org.estafette.training.monitor.StageStatus;
 import org.estafette.training.monitor.TopologyStatus;
 import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.record.Metric;
@@ -114,8 +114,14 @@ public final class FakeRun implements RunView, RunControl {
         List.of("worker-1: 1 push refused (too-stale)"),
         new Telemetry(0.003, 0.75, 1L << 30, 1.5, 40L << 30, 0.9, Map.of("reward/mean", -0.25)),
         "/data/runs/run-20260101-120000",
-        2.5,
-        List.of(new StageStatus("chain-0", 0, "attic", 0, 14, 1L << 29, false, "8bit", 0.875)));
+        new RunStatus.Added(
+            Map.of(
+                "epsilon",
+                2.5,
+                StageStatus.FIELD,
+                List.of(
+                    new StageStatus(
+                        "chain-0", 0, "attic", 0, 14, 1L << 29, false, "8bit", 0.875)))));
   }
 
   @Override

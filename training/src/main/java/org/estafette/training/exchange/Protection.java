@@ -12,7 +12,6 @@ import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.notice.Notice;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.record.RunFolder;
-import org.estafette.training.record.summary.PrivacySpent;
 
 /** What keeps a run's data, pushes or tensors from the server. By default nothing does. */
 public interface Protection {
@@ -61,10 +60,8 @@ public interface Protection {
 
   /** The account of a run with a privacy budget. */
   interface Account {
-    double epsilon();
-
-    /** What has been spent, for the summary, if that is this ε. */
-    PrivacySpent spent(double epsilon);
+    /** What has been spent, as fields for metrics, status and summary. */
+    Map<String, Object> fields();
 
     /** What a checkpoint keeps of it, by the name of the file. */
     Map<String, byte[]> files() throws IOException;

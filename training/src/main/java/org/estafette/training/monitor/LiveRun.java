@@ -2,6 +2,7 @@ package org.estafette.training.monitor;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +17,7 @@ import org.estafette.training.record.CurveThinning;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.PreviousRun;
+import org.estafette.training.record.extra.Extras;
 import org.estafette.training.record.summary.Verdict;
 import org.estafette.training.record.summary.WorkerLink;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +99,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private String checkpointFailed = "";
   private String cluster = "";
   private String awaited = "";
-  private List<StageStatus> stages = List.of();
+  private final Map<String, Object> extras = new HashMap<>();
   private RunStatus.@Nullable CheckpointStatus checkpoint;
 
   static final Comparator<String> BY_SLOT =
@@ -286,9 +288,9 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     cluster = warning;
   }
 
-  /** Replaces what is known of the stages of all chains. */
-  public synchronized void stages(List<StageStatus> all) {
-    stages = List.copyOf(all);
+  /** Sets a field that an extension adds to the status; null removes it. */
+  public synchronized void report(String field, @Nullable Object value) {
+    extras.compute(field, (_, _) -> value);
   }
 
   /**
@@ -383,8 +385,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         warnings(state),
         s.telemetry(),
         identity.folder(),
-        s.epsilon(),
-        stages.isEmpty() ? null : stages);
+        new RunStatus.Added(Extras.join(s.extras(), extras)));
   }
 
   @Override

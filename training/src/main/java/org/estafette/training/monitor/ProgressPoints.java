@@ -1,6 +1,7 @@
 package org.estafette.training.monitor;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.RewardProgress;
@@ -128,9 +129,8 @@ final class ProgressPoints {
             now.updates().exchanges(),
             null,
             result.sample(),
-            null,
+            Map.of(),
             result.question(),
-            null,
             answers == null || fineTune == null ? null : fineTune.score(),
             answers,
             result.bySource().isEmpty() ? null : result.bySource(),

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Consumer;
-import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.algorithm.Decision;
@@ -26,6 +25,8 @@ import org.estafette.training.record.RewardedAnswer;
 import org.estafette.training.record.ShareText;
 import org.estafette.training.record.Telemetry;
 import org.estafette.training.record.WorkerMachine;
+import org.estafette.training.record.extra.Extras;
+import org.estafette.training.record.extra.Output;
 import org.estafette.training.record.summary.AnswerShares;
 import org.estafette.training.record.summary.DiscardedWork;
 import org.estafette.training.record.summary.Exchanges;
@@ -65,10 +66,10 @@ public final class RunMonitor {
   private final UntrainedReport untrainedReport;
 
   private @Nullable Score validation;
-  private @Nullable Score ofCore;
+  private Map<String, Double> validatedExtras = Map.of();
   private volatile Map<String, Double> sourceLosses = Map.of();
   private volatile @Nullable FineTuneResult fineTune;
-  private @Nullable DoubleSupplier privacy;
+  private Supplier<Map<String, Object>> extras = Map::of;
   private @Nullable RewardTracker rewards;
   private Optional<ShareTracker> shares = Optional.empty();
   private Supplier<List<Metric.PushRecord>> unwritten = List::of;
@@ -92,7 +93,7 @@ public final class RunMonitor {
    * @param workers live workers
    * @param restarts workers that have returned after a loss
    * @param telemetry the newest; null if there is none
-   * @param epsilon privacy budget spent so far; null without differential privacy
+   * @param extras what an extension reports all the time
    * @param unpushed steps that the other counts lack; null if none were reported
    */
   public record Snapshot(
@@ -110,7 +111,7 @@ public final class RunMonitor {
       int restarts,
       Updates updates,
       @Nullable Telemetry telemetry,
-      @Nullable Double epsilon,
+      Map<String, Object> extras,
       @Nullable UnpushedSteps unpushed) {
     /**
      * Where this part of the run began, which is not at zero after a resume.
@@ -129,13 +130,13 @@ public final class RunMonitor {
      * @param validationLoss the newest; null before the first
      * @param validationAccuracy the newest; null before the first, and if the model is not a
      *     classifier
-     * @param core the newest score of the model's core; null if there is none
+     * @param extras of the newest validation
      * @param rewarded null unless the run learns from rewards
      */
     public record Validated(
         @Nullable Double validationLoss,
         @Nullable Double validationAccuracy,
-        @Nullable Score core,
+        Map<String, Double> extras,
         @Nullable Rewarded rewarded) {}
 
     /**
@@ -192,7 +193,7 @@ public final class RunMonitor {
           restarts,
           updates,
           telemetry,
-          epsilon,
+          extras,
           null);
     }
 
@@ -263,9 +264,10 @@ public final class RunMonitor {
           updates.exchanges(),
           telemetry,
           result == null ? null : result.sample(),
-          epsilon,
+          Extras.join(
+              Extras.select(Output.PROGRESS, extras),
+              Extras.select(Output.VALIDATION, isNew ? validated.extras() : Map.of())),
           result == null ? null : result.question(),
-          isNew ? loss(validated.core()) : null,
           fineTune == null ? null : fineTune.score(),
           rewards,
           isNew && result != null && !result.bySource().isEmpty() ? result.bySource() : null,
@@ -358,7 +360,7 @@ public final class RunMonitor {
         new Snapshot.Validated(
             last.validationLoss(),
             last.validationAccuracy(),
-            null,
+            Map.of(),
             rewarded == null
                 ? null
                 : new Snapshot.Rewarded(rewarded.answersPerStep(), last.heldOut()));
@@ -760,7 +762,7 @@ public final class RunMonitor {
   /** The model has been validated as it was after that many tokens. */
   public void validated(double at, Validation result, long modelTokens) {
     validation = result.score();
-    ofCore = result.core();
+    validatedExtras = result.extras();
     sourceLosses = result.bySource();
     if (rewards != null) {
       rewards.validated(result);
@@ -949,7 +951,10 @@ public final class RunMonitor {
         trainingLoss.average(),
         throughput.tokensPerSecond(),
         new Snapshot.Validated(
-            loss(validation), accuracy(validation), ofCore, rewards == null ? null : rewards.now()),
+            loss(validation),
+            accuracy(validation),
+            validatedExtras,
+            rewards == null ? null : rewards.now()),
         work.version(),
         participants.workers().size(),
         participants.restarts(),
@@ -959,17 +964,18 @@ public final class RunMonitor {
             exchanges.exchanges(),
             counts.wasted()),
         telemetry.now(),
-        epsilon(),
+        extras.get(),
         openRounds.sum());
   }
 
-  private @Nullable Double epsilon() {
-    return privacy == null ? null : (Double) privacy.getAsDouble();
+  /** The fields of extensions for the summary, as they are at this moment. */
+  public Map<String, Object> summaryExtras() {
+    return Extras.select(Output.SUMMARY, Extras.join(snapshot.validated().extras(), extras.get()));
   }
 
-  /** Also reports the ε spent. */
-  public void reportPrivacy(DoubleSupplier epsilon) {
-    privacy = epsilon;
+  /** Also reports these fields of an extension, each in the outputs that it is declared for. */
+  public void report(Supplier<Map<String, Object>> fields) {
+    extras = fields;
     snapshot = takeSnapshot(snapshot.seconds());
   }
 
@@ -1001,7 +1007,7 @@ public final class RunMonitor {
     if (result != null && result.complete() && own.rewarded() == null) {
       // The final model may have been measured on more data than the curve shows.
       return counts.withUnpushed(
-          new Snapshot.Validated(result.after(), result.accuracy(), own.core(), null));
+          new Snapshot.Validated(result.after(), result.accuracy(), own.extras(), null));
     }
     return counts.withUnpushed(measured || before == null ? own : before);
   }

@@ -1,10 +1,15 @@
 package org.estafette.training.monitor;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
+import java.util.Map;
 import org.estafette.training.record.RewardProgress;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.extra.Extras;
+import org.estafette.training.record.extra.Output;
 import org.estafette.training.record.summary.AnswerShares;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.Pushes;
@@ -26,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  *     worker; empty if there are none
  * @param telemetry learning rate, gradient norm, memory and processors; null if unknown
  * @param folder of the run, an absolute path; null if it has none
- * @param epsilon privacy spent by the whole run; null without differential privacy
- * @param stages of all chains, in order; null if the run has none at present
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RunStatus(
@@ -46,8 +49,22 @@ public record RunStatus(
     List<String> warnings,
     @Nullable Telemetry telemetry,
     @Nullable String folder,
-    @Nullable Double epsilon,
-    @Nullable List<StageStatus> stages) {
+    @JsonUnwrapped Added added) {
+  /** The fields of extensions. */
+  public Map<String, Object> extras() {
+    return added.fields();
+  }
+
+  /** What extensions add. */
+  public record Added(@JsonAnyGetter @JsonAnySetter Map<String, Object> fields) {
+    /**
+     * Keeps the declared fields, since a reader of JSON offers it those of the other groups too.
+     */
+    public Added {
+      fields = Extras.copyOf(Extras.select(Output.STATUS, fields));
+    }
+  }
+
   /**
    * Which run it is.
    *

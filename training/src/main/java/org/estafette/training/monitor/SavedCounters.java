@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
+import org.estafette.training.monitor.ScriptProgress.Saved;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.summary.DiscardedWork;
 import org.estafette.training.record.summary.Exchanges;
@@ -43,7 +44,7 @@ public record SavedCounters(
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long extraSteps,
     @JsonIgnore Map<String, Long> otherDataSteps,
     @JsonIgnore WorkGaps.Lasting gaps,
-    @JsonIgnore ScriptProgress.@Nullable Saved scripts,
+    @JsonIgnore @Nullable Saved scripts,
     @JsonIgnore List<Metric.PushRecord> unwritten) {
   public SavedCounters {
     otherDataSteps = otherDataSteps == null ? Map.of() : otherDataSteps;
@@ -55,7 +56,7 @@ public record SavedCounters(
   public SavedCounters with(
       Map<String, Long> steps,
       WorkGaps.Lasting lasting,
-      ScriptProgress.@Nullable Saved loop,
+      @Nullable Saved loop,
       List<Metric.PushRecord> sums) {
     return new SavedCounters(
         seconds,

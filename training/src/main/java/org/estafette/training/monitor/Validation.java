@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param sample generated text; null if there is none
  * @param question that the sample answers; null if it answers none
  * @param fineTune the result so far; null if the run is not a fine-tune
- * @param core the score of the model's core; null if it has none
+ * @param extras what an extension has measured beside the model, by the names of its fields
  * @param heldOut the point of such a run; null for others, and if its score has failed
  * @param answers some of those that were scored for it
  * @param trend null if the model is not compared with earlier ones
@@ -28,7 +28,7 @@ public record Validation(
     @Nullable String sample,
     @Nullable HeldOutQuestion question,
     @Nullable FineTuneResult fineTune,
-    @Nullable Score core,
+    Map<String, Double> extras,
     @Nullable TaskScore heldOut,
     List<RewardedAnswer> answers,
     @Nullable Trend trend,
@@ -36,27 +36,28 @@ public record Validation(
 
   /** The same with the loss on each source. */
   public Validation withSources(Map<String, Double> losses) {
-    return new Validation(score, sample, question, fineTune, core, heldOut, answers, trend, losses);
+    return new Validation(
+        score, sample, question, fineTune, extras, heldOut, answers, trend, losses);
   }
 
-  /** Of a model without a core. */
+  /** Of a loss alone. */
   public Validation(
       Score score,
       @Nullable String sample,
       @Nullable HeldOutQuestion question,
       @Nullable FineTuneResult fineTune) {
-    this(score, sample, question, fineTune, null, null, List.of(), null, Map.of());
+    this(score, sample, question, fineTune, Map.of(), null, List.of(), null, Map.of());
   }
 
-  /** The same with the core's score. */
-  public Validation withCore(@Nullable Score ofCore) {
+  /** The same with the figures of an extension. */
+  public Validation withExtras(Map<String, Double> figures) {
     return new Validation(
-        score, sample, question, fineTune, ofCore, heldOut, answers, trend, bySource);
+        score, sample, question, fineTune, figures, heldOut, answers, trend, bySource);
   }
 
   /** The same with a comparison. */
   public Validation with(Trend compared) {
     return new Validation(
-        score, sample, question, fineTune, core, heldOut, answers, compared, bySource);
+        score, sample, question, fineTune, extras, heldOut, answers, compared, bySource);
   }
 }

@@ -15,9 +15,11 @@ import java.util.function.Predicate;
 import org.estafette.platform.Folders;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.WholeNumber;
-import org.estafette.training.migration.FalsePrivacy;
+import org.estafette.training.migration.Retraction;
+import org.estafette.training.record.extra.ReportExtension;
 import org.estafette.training.record.summary.FineTuneResult;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.record.summary.TaskScore;
@@ -118,9 +120,7 @@ public record FolderOverview(
     try {
       String hocon = folder.readConfig();
       List<ChangedSetting> all = ChangedSetting.of(hocon);
-      if (FalsePrivacy.in(hocon)) {
-        problems.add("not private: " + FalsePrivacy.REASON);
-      }
+      Retraction.of(hocon).ifPresent(r -> problems.add(r.finding() + ": " + r.reason()));
       all.stream()
           .filter(changed -> !changed.chosen())
           .forEach(changed -> settings.put(changed.key(), changed.value()));
@@ -160,10 +160,17 @@ public record FolderOverview(
         problems.isEmpty() ? null : String.join("; ", problems));
   }
 
-  /** Steps of examples may fall a few tokens short of the budget; privacy ends a run earlier. */
+  /**
+   * Steps of examples may fall a few tokens short of the budget; an extension may end a run
+   * earlier.
+   */
   private static boolean stoppedEarly(Summary summary, @Nullable Long budget) {
     FineTuneResult fineTune = summary.fineTune();
-    boolean complete = fineTune != null && fineTune.complete() && summary.privacy() == null;
+    boolean complete =
+        fineTune != null
+            && fineTune.complete()
+            && Extensions.all(ReportExtension.class).stream()
+                .noneMatch(one -> one.mayEndEarly(summary.extras()));
     return !complete && budget != null && summary.tokens() < budget;
   }
 

@@ -1,11 +1,16 @@
 package org.estafette.training.record;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 import java.util.Map;
+import org.estafette.training.migration.Retraction;
+import org.estafette.training.record.extra.Extras;
+import org.estafette.training.record.extra.Output;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.HeldOutQuestion;
 import org.estafette.training.record.summary.Pushes;
@@ -50,9 +55,8 @@ public sealed interface Metric {
    * @param telemetry learning rate, gradient norm, memory and processors; null if unknown
    * @param sample text that the model wrote when it was validated at this point; null if there is
    *     none
-   * @param epsilon privacy budget spent so far; null without differential privacy
+   * @param extras the fields of extensions
    * @param question that the sample answers; null if it answers none
-   * @param coreLoss the validation loss of the model's core; null if it was not measured
    * @param score of a fine-tune's answers, as far as it is known at a validation; otherwise null
    * @param rewards null unless the run learns from rewards, in which case it has no losses
    * @param sourceLosses the validation loss on each of several sources; null if it was not measured
@@ -75,20 +79,18 @@ public sealed interface Metric {
       @Nullable Exchanges exchanges,
       @Nullable Telemetry telemetry,
       @Nullable String sample,
-      @Nullable Double epsilon,
+      @JsonAnyGetter @JsonAnySetter Map<String, Object> extras,
       @Nullable HeldOutQuestion question,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TaskScores score,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RewardProgress rewards,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, Double> sourceLosses,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long unpushedTokens,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long validatedTokens)
       implements Metric {
-    /**
-     * Only a server adds noise, so a point of a run without one has no ε, whatever its line says.
-     */
+    /** Copies the extras. */
     public ProgressPoint {
-      epsilon = exchanges == null ? epsilon : null;
+      extras = Extras.copyOf(extras);
+      extras = exchanges == null ? extras : Extras.copyOf(Retraction.withoutServer(extras));
     }
 
     /** A copy of this point with the validation results and sample of {@code other}. */
@@ -108,9 +110,9 @@ public sealed interface Metric {
           exchanges,
           telemetry,
           other.sample,
-          epsilon,
+          Extras.join(
+              Extras.join(other.extras, extras), Extras.select(Output.VALIDATION, other.extras)),
           other.question,
-          other.coreLoss,
           other.score,
           rewards == null ? null : rewards.with(other.heldOut()),
           other.sourceLosses,

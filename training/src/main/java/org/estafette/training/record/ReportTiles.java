@@ -2,16 +2,18 @@ package org.estafette.training.record;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.StrategyWords;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.migration.FalsePrivacy;
+import org.estafette.training.migration.Retraction;
+import org.estafette.training.record.extra.Extras;
+import org.estafette.training.record.extra.Place;
 import org.estafette.training.record.summary.Exchanges;
 import org.estafette.training.record.summary.FineTuneResult;
-import org.estafette.training.record.summary.PrivacySpent;
 import org.estafette.training.record.summary.Pushes;
 import org.estafette.training.record.summary.Staleness;
 import org.estafette.training.record.summary.Summary;
@@ -47,16 +49,9 @@ final class ReportTiles {
     if (summary != null && (rewards() == null || summary.workerRestarts() > 0)) {
       tile(page, "Restarts", NumberFormats.count(summary.workerRestarts()), "workers replaced");
     }
-    PrivacySpent privacy = summary == null ? null : summary.privacy();
-    if (privacy != null) {
-      tile(
-          page,
-          "Privacy spent",
-          String.format(Locale.ROOT, "ε %.2f", privacy.epsilon()),
-          String.format(Locale.ROOT, "of %.2f, for δ %.1e", privacy.budget(), privacy.delta()));
-    } else if (FalsePrivacy.in(run.config())) {
-      tile(page, "Privacy", "none", FalsePrivacy.REASON);
-    }
+    Extras.lines(Place.TILES, summary == null ? Map.of() : summary.extras())
+        .forEach(line -> tile(page, line.label(), line.text(), line.hint()));
+    Retraction.of(run.config()).ifPresent(r -> tile(page, r.subject(), "none", r.reason()));
     page.raw("</section>");
   }
 

@@ -85,10 +85,10 @@ final class BatchScorer implements AutoCloseable {
     return extend(known, loaded, count);
   }
 
-  /** The score of the model's core on the first {@code count} batches; null if it has no core. */
-  @Nullable Score scoreOfCore(ModelAt model, int count) {
+  /** The score of the model's core on the first {@code count} batches; empty if it has no core. */
+  Map<String, Double> scoreOfCore(ModelAt model, int count) {
     if (!(engine instanceof EngineWithCore withCore)) {
-      return null;
+      return Map.of();
     }
     Core core = withCore.slices();
     checkCancelled();
@@ -98,7 +98,10 @@ final class BatchScorer implements AutoCloseable {
     }
     core.gather(model.dense(), coreParameters);
     ofCore.load(coreParameters);
-    return BatchScore.mean(extend(List.of(), ofCore, count), count);
+    Score score = BatchScore.mean(extend(List.of(), ofCore, count), count);
+    return score.classifies()
+        ? Map.of("core_loss", score.loss(), "core_accuracy", score.accuracy())
+        : Map.of("core_loss", score.loss());
   }
 
   private List<BatchScore> extend(List<BatchScore> known, Scorer loaded, int count) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.estafette.algorithm.model.Score;
@@ -48,7 +49,7 @@ final class FineTuneValidator implements Validator {
   private volatile List<BatchScore> untrained;
   private @Nullable String firstSample;
   private @Nullable String latestSample;
-  private @Nullable Score ofCore;
+  private Map<String, Double> ofCore = Map.of();
   private @Nullable BestModel best;
 
   FineTuneValidator(
@@ -179,7 +180,7 @@ final class FineTuneValidator implements Validator {
         new Trend.Chance(
             PairedTests.lossesWithinChance(untrained, scores), task.changeWithinChance());
     return validation(BatchScore.mean(scores, plan.curve()), sample ? latestSample : null, result)
-        .withCore(ofCore)
+        .withExtras(ofCore)
         .withSources(scorer.bySource(scores))
         .with(Trend.of(result, result.score(), chance));
   }

@@ -216,7 +216,7 @@ final class ScoreValidator implements Validator {
             task.result(),
             false,
             null);
-    return new Validation(null, null, null, result, null, score, answers, null, Map.of());
+    return new Validation(null, null, null, result, Map.of(), score, answers, null, Map.of());
   }
 
   @Override

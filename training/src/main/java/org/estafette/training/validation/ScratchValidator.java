@@ -100,7 +100,7 @@ final class ScratchValidator implements Validator {
     if (model.modules() == null && !scorer.hasSources()) {
       Scorer loaded = scorer.load(model.dense());
       return validation(loaded.score(batches), samples.write(loaded, tokens, tokens, false))
-          .withCore(scorer.scoreOfCore(model, Math.min(batches, scorer.batches())));
+          .withExtras(scorer.scoreOfCore(model, Math.min(batches, scorer.batches())));
     }
     AtomicReference<@Nullable String> text = new AtomicReference<>();
     int count = Math.min(batches, scorer.batches());
@@ -111,7 +111,7 @@ final class ScratchValidator implements Validator {
             count,
             loaded -> text.set(samples.write(loaded, tokens, tokens, false)));
     return validation(BatchScore.mean(scores, count), text.get())
-        .withCore(scorer.scoreOfCore(model, count))
+        .withExtras(scorer.scoreOfCore(model, count))
         .withSources(scorer.bySource(scores));
   }
 

@@ -10,6 +10,7 @@ import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.summary.HeldOutQuestion;
 import org.estafette.training.record.summary.ValidationTime;
 import org.estafette.training.text.Json;
+import org.estafette.training.validation.RunScores.Saved;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ record ValidationFile(
     @Nullable String sample,
     @Nullable HeldOutQuestion question,
     @Nullable ValidationTime time,
-    @JsonInclude(JsonInclude.Include.NON_NULL) RunScores.@Nullable Saved task) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Saved task) {
   static final String NAME = "validation.json";
 
   private static final Logger LOG = LoggerFactory.getLogger(ValidationFile.class);

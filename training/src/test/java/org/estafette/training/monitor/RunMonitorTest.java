@@ -229,7 +229,7 @@ final class RunMonitorTest {
     monitor.awaitUntrained();
     monitor.stepped(PeerId.worker(0), 9, new UnpushedSteps(1, 10, -0.01, 1));
     monitor.untrained(
-        2, new Validation(null, null, null, null, null, start, List.of(), null, Map.of()));
+        2, new Validation(null, null, null, null, Map.of(), start, List.of(), null, Map.of()));
     monitor.stepped(PeerId.worker(0), 9, new UnpushedSteps(2, 20, -0.01, 3));
     push(monitor, 9, 3, -0.01);
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.estafette.training.record.summary.Pushes;
 import org.estafette.training.record.summary.Staleness;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +30,7 @@ public final class TestMetrics {
         null,
         null,
         null,
-        null,
-        null,
+        Map.of(),
         null,
         null,
         null,
@@ -67,8 +67,7 @@ public final class TestMetrics {
         null,
         null,
         null,
-        null,
-        null,
+        Map.of(),
         null,
         null,
         null,

@@ -21,6 +21,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feature.privacy.ConfiguredPrivacy;
 import org.estafette.training.feature.privacy.PrivacyBudget;
+import org.estafette.training.feature.privacy.PrivacySpent;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
@@ -55,7 +56,7 @@ class PrivateRunsTest {
 
   private static RunMonitor run(RunParts parts) {
     RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
-    parts.privacy().account().ifPresent(account -> monitor.reportPrivacy(account::epsilon));
+    parts.privacy().account().ifPresent(account -> monitor.report(account::fields));
     try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();
       run.run(() -> false, at -> {});
@@ -72,7 +73,8 @@ class PrivateRunsTest {
         parts("privacy.epsilon", "8", "privacy.noise", noise, "privacy.sampling", "" + sampling)) {
       RunMonitor monitor = run(parts);
       assertThat(monitor.now().version()).isBetween(min, max);
-      assertThat(monitor.now().epsilon()).isBetween(5.0, 8.0001);
+      assertThat(PrivacySpent.epsilonIn(monitor.now().extras()).orElseThrow())
+          .isBetween(5.0, 8.0001);
       assertThat(Objects.requireNonNull(monitor.trainingLoss().byWorker()).each()).hasSize(20);
     }
   }
@@ -106,7 +108,7 @@ class PrivateRunsTest {
       RunMonitor monitor = run(parts);
       long rounds = ((ConfiguredPrivacy) parts.privacy()).budget().account().rounds();
       assertThat(rounds).isGreaterThanOrEqualTo(10);
-      assertThat(monitor.now().epsilon())
+      assertThat(PrivacySpent.epsilonIn(monitor.now().extras()).orElseThrow())
           .isCloseTo(new PrivacyAccountant(noise, chance).epsilon(rounds, 1e-5), within(1e-9));
     }
   }
@@ -177,7 +179,7 @@ class PrivateRunsTest {
   @Test
   void shouldReportNoEpsilonWithoutDifferentialPrivacy() throws Exception {
     try (RunParts parts = parts()) {
-      assertThat(run(parts).now().epsilon()).isNull();
+      assertThat(run(parts).now().extras()).isEmpty();
     }
   }
 

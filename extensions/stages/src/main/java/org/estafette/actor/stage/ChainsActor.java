@@ -339,7 +339,8 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
     chains.values().stream()
         .filter(chain -> chain.worker == null && chain.loading().isEmpty())
         .forEach(this::startWorker);
-    setup.log().live().stages(chains.values().stream().flatMap(c -> c.status().stream()).toList());
+    List<StageStatus> all = chains.values().stream().flatMap(c -> c.status().stream()).toList();
+    setup.log().live().report(StageStatus.FIELD, all.isEmpty() ? null : all);
     String next = lacking.isEmpty() ? loading() : lacking;
     awaitedSince = next.equals(awaited) ? awaitedSince : now;
     awaited = next;

@@ -7,7 +7,6 @@ import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.stage.chain.ChainPlan;
 import org.estafette.algorithm.stage.chain.LayerPlacement;
-import org.estafette.training.monitor.StageStatus;
 import org.jspecify.annotations.Nullable;
 
 /** A chain from the placing of its layers to the end of its worker. Used by one actor. */

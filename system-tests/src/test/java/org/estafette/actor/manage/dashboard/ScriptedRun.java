@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.estafette.actor.stage.StageStatus;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.training.monitor.LiveEvent;
 import org.estafette.training.monitor.MetricsHistory;
 import org.estafette.training.monitor.RunState;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.monitor.RunView;
-import org.estafette.training.monitor.StageStatus;
 import org.estafette.training.monitor.TopologyStatus;
 import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.record.CurveThinning;
@@ -277,8 +277,7 @@ public final class ScriptedRun implements RunView {
             exchanges(),
             telemetry(),
             validated ? sample() : null,
-            null,
-            null,
+            Map.of(),
             null,
             null,
             null,
@@ -406,8 +405,7 @@ public final class ScriptedRun implements RunView {
         warnings,
         telemetry(),
         "/home/ada/runs/shakespeare-20261121-020007",
-        null,
-        stages);
+        new RunStatus.Added(stages == null ? Map.of() : Map.of(StageStatus.FIELD, stages)));
   }
 
   synchronized void stages(StageStatus... all) {

@@ -1,5 +1,7 @@
 package org.estafette.training.record.summary;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,6 +12,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apiguardian.api.API;
+import org.estafette.training.migration.Retraction;
+import org.estafette.training.record.extra.Extras;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param exchanges of a run without a server; null with a server
  * @param wasted training in discarded rounds; null if there was none
  * @param workerLosses the training loss of each worker at the end; null before the first round
- * @param privacy of a differentially private run; null for others
+ * @param extras the fields of extensions
  * @param versions of the software, by name
  * @param jdk the Java virtual machine
  * @param machine on which the run was executed
@@ -47,8 +51,6 @@ import org.jspecify.annotations.Nullable;
  * @param peakMemoryBytes the most that was resident in the coordinator's process, without processes
  *     that it started; null if unknown
  * @param links of the workers at the end, by worker; null if none has reported
- * @param coreLoss the validation loss of the model's core at the end; null if there is none
- * @param coreAccuracy the same for its accuracy
  * @param plannedTokens the length that the run announced, or was changed to; null if the file lacks
  *     it
  * @param steps local steps of all workers together; null in the same case
@@ -84,7 +86,7 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Exchanges exchanges,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiscardedWork wasted,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable WorkerLosses workerLosses,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PrivacySpent privacy,
+    @JsonAnyGetter @JsonAnySetter Map<String, Object> extras,
     SortedMap<String, String> versions,
     String jdk,
     MachineInfo machine,
@@ -92,8 +94,6 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long estimatedMemoryBytes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long peakMemoryBytes,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, WorkerLink> links,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreLoss,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Double coreAccuracy,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long plannedTokens,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long steps,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<WorkerDoubt> doubts,
@@ -103,9 +103,10 @@ public record Summary(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> workerBatches,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Double> sourceLosses) {
 
-  /** Copies the map, and drops any ε of a run without a server, since only a server adds noise. */
+  /** Copies the collections. */
   public Summary {
-    privacy = exchanges == null ? privacy : null;
+    extras = Extras.copyOf(extras);
+    extras = exchanges == null ? extras : Extras.copyOf(Retraction.withoutServer(extras));
     doubts = doubts == null ? List.of() : List.copyOf(doubts);
     workerSteps = copyInOrder(workerSteps);
     workerBatches = copyInOrder(workerBatches);

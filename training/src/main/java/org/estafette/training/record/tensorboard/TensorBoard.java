@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.RewardText;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.Telemetry;
+import org.estafette.training.record.extra.ReportExtension;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +141,9 @@ public final class TensorBoard implements AutoCloseable {
     Map<String, Double> values = new LinkedHashMap<>();
 
     put(values, "loss/validation", p.validationLoss());
-    put(values, "loss/validation_core", p.coreLoss());
+    for (ReportExtension one : Extensions.all(ReportExtension.class)) {
+      one.curves(p.extras()).forEach((tag, value) -> put(values, tag, value));
+    }
     if (p.sourceLosses() != null) {
       p.sourceLosses()
           .forEach((source, loss) -> put(values, "loss/validation_by_source/" + source, loss));

@@ -99,7 +99,7 @@ public final class EarlierSpending {
 
   private void read(Metric metric) {
     if (metric instanceof Metric.ProgressPoint p) {
-      Double epsilon = p.epsilon();
+      Double epsilon = PrivacySpent.epsilonIn(p.extras()).orElse(null);
       withoutNoise |= epsilon == null && p.version() > 0;
       reached = p.version();
       reported = epsilon == null ? 0 : epsilon;

@@ -9,7 +9,6 @@ import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.Protection;
-import org.estafette.training.record.summary.PrivacySpent;
 import org.jspecify.annotations.Nullable;
 
 /** A run's budget of differential privacy: what is spent, and the noise for what remains. */
@@ -58,17 +57,14 @@ public final class PrivacyBudget implements Protection.Account {
   }
 
   @Override
-  public double epsilon() {
-    return account.epsilon(PrivacySection.of(config).delta());
-  }
-
-  @Override
-  public PrivacySpent spent(double epsilon) {
-    return new PrivacySpent(
+  public Map<String, Object> fields() {
+    PrivacySection keys = PrivacySection.of(config);
+    double epsilon = account.epsilon(keys.delta());
+    return Map.of(
+        PrivacySpent.EPSILON,
         epsilon,
-        PrivacySection.of(config).delta(),
-        PrivacySection.of(config).epsilon(),
-        account.rounds());
+        PrivacySpent.FIELD,
+        new PrivacySpent(epsilon, keys.delta(), keys.epsilon(), account.rounds()));
   }
 
   @Override

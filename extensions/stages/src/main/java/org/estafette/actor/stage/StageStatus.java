@@ -1,6 +1,9 @@
-package org.estafette.training.monitor;
+package org.estafette.actor.stage;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
+import java.util.Map;
+import org.estafette.training.record.extra.Extras;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,4 +29,12 @@ public record StageStatus(
     long memoryBytes,
     boolean recompute,
     @Nullable String activations,
-    @Nullable Double busy) {}
+    @Nullable Double busy) {
+  /** The field of the run's status that lists the stages of all chains, if there are any. */
+  public static final String FIELD = "stages";
+
+  /** The stages among the extras of a status. */
+  public static List<StageStatus> in(Map<String, Object> extras) {
+    return Extras.get(extras, FIELD, StageStatus[].class).map(List::of).orElse(List.of());
+  }
+}
