@@ -22,7 +22,7 @@ enum MavenModule {
       List.of(
           "algorithm.stage",
           "simulation.chain",
-          "training.feature.stages.parts",
+          "training.feature.stages",
           "actor.stage",
           "extension.stages"),
       CLI),

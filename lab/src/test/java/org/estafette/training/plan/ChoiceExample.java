@@ -5,7 +5,7 @@ import org.estafette.training.feature.core.CoreChoice;
 import org.estafette.training.feature.paths.PathChoice;
 import org.estafette.training.feature.privacy.PrivacyChoice;
 import org.estafette.training.feature.regions.RegionChoice;
-import org.estafette.training.feature.stages.parts.StageChoice;
+import org.estafette.training.feature.stages.StageChoice;
 import org.estafette.training.simulation.FickleMailbox;
 
 /**

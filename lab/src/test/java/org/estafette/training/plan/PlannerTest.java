@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feature.stages.parts.StageChoice;
+import org.estafette.training.feature.stages.StageChoice;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

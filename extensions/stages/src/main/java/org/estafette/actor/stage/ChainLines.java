@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.algorithm.stage.chain.LayerPlacement.Share;
 import org.estafette.cache.Sizes;
-import org.estafette.training.feature.stages.parts.StagesSection;
+import org.estafette.training.feature.stages.StagesSection;
 
 /** Tells users who has which layers, and why. */
 final class ChainLines {

@@ -16,7 +16,7 @@ import org.estafette.algorithm.stage.chain.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.chain.LayerPlacement.Host;
 import org.estafette.algorithm.stage.chain.LayerPlacement.Share;
 import org.estafette.cache.Sizes;
-import org.estafette.training.feature.stages.parts.StagesSection;
+import org.estafette.training.feature.stages.StagesSection;
 
 /**
  * Decides which hosts form chains, and when. A new run waits for as many hosts as were asked for.

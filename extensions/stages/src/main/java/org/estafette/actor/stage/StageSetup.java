@@ -7,7 +7,7 @@ import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.worker.WorkerListener;
 import org.estafette.notice.Notice;
-import org.estafette.training.feature.stages.parts.StageParts;
+import org.estafette.training.feature.stages.StageParts;
 import org.estafette.training.transport.TensorPort;
 
 /**

@@ -13,7 +13,7 @@ import org.estafette.algorithm.stage.chain.Operation;
 import org.estafette.algorithm.stage.chain.Stage;
 import org.estafette.device.Cancellation;
 import org.estafette.kernel.ComputeThreads;
-import org.estafette.training.feature.stages.parts.StageParts;
+import org.estafette.training.feature.stages.StageParts;
 import org.jspecify.annotations.Nullable;
 
 /** The thread that loads a host's layers and computes them, for one chain after the other. */

@@ -29,10 +29,10 @@ import org.estafette.simulation.chain.RehearsedTime;
 import org.estafette.simulation.chain.SimulatedStageFaults;
 import org.estafette.simulation.chain.VirtualChain;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.feature.stages.parts.ChainMachines;
-import org.estafette.training.feature.stages.parts.ConfiguredStages;
-import org.estafette.training.feature.stages.parts.StageParts;
-import org.estafette.training.feature.stages.parts.StagesSection;
+import org.estafette.training.feature.stages.ChainMachines;
+import org.estafette.training.feature.stages.ConfiguredStages;
+import org.estafette.training.feature.stages.StageParts;
+import org.estafette.training.feature.stages.StagesSection;
 import org.estafette.training.simulation.DividedWorkers;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ import org.estafette.actor.stage.StageThreads;
 import org.estafette.memory.Layout;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.PortPlan;
-import org.estafette.training.feature.stages.parts.StageParts;
+import org.estafette.training.feature.stages.StageParts;
 import org.estafette.training.monitor.NodeHealth.Check;
 import org.estafette.training.transport.TensorPort;
 import org.estafette.training.wire.Payloads;

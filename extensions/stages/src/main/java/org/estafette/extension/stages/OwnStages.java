@@ -7,9 +7,9 @@ import org.estafette.actor.stage.StageActor;
 import org.estafette.actor.stage.StageSetup;
 import org.estafette.actor.stage.StageThreads;
 import org.estafette.actor.worker.WorkerListener;
-import org.estafette.training.feature.stages.parts.ConfiguredStages;
-import org.estafette.training.feature.stages.parts.LocalStages;
-import org.estafette.training.feature.stages.parts.StageParts;
+import org.estafette.training.feature.stages.ConfiguredStages;
+import org.estafette.training.feature.stages.LocalStages;
+import org.estafette.training.feature.stages.StageParts;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.transport.TensorPort;
 

@@ -3,7 +3,7 @@ package org.estafette.extension.stages;
 import com.google.auto.service.AutoService;
 import java.util.Optional;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.feature.stages.parts.ServedStages;
+import org.estafette.training.feature.stages.ServedStages;
 import org.estafette.training.files.FileExtension;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.run.RunParts;

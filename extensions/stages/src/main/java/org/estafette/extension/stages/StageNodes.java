@@ -6,8 +6,8 @@ import org.estafette.actor.cluster.NodeExtension;
 import org.estafette.actor.cluster.NodeWork;
 import org.estafette.actor.stage.Chains;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.feature.stages.parts.ChainSettings;
-import org.estafette.training.feature.stages.parts.LocalStages;
+import org.estafette.training.feature.stages.ChainSettings;
+import org.estafette.training.feature.stages.LocalStages;
 
 /** Makes nodes stages, and lets the coordinator form chains of them. */
 @AutoService(NodeExtension.class)

@@ -17,7 +17,7 @@ import org.estafette.training.config.rule.Rule;
 import org.estafette.training.config.rule.RuleProvider;
 import org.estafette.training.config.section.LocalStepsSection;
 import org.estafette.training.config.section.ModelSection;
-import org.estafette.training.feature.stages.parts.StagesSection;
+import org.estafette.training.feature.stages.StagesSection;
 
 /**
  * What tuning chooses for a run with stages. A lone chain gets rounds of at least 8 steps, because

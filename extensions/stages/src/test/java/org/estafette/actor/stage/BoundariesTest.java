@@ -9,8 +9,8 @@ import org.estafette.algorithm.stage.chain.ChainPlan;
 import org.estafette.algorithm.stage.chain.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.chain.LayerPlacement.Host;
 import org.estafette.algorithm.stage.chain.LayerPlacement.Share;
-import org.estafette.training.feature.stages.parts.Boundaries;
-import org.estafette.training.feature.stages.parts.StagesSection.Activations;
+import org.estafette.training.feature.stages.Boundaries;
+import org.estafette.training.feature.stages.StagesSection.Activations;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -10,7 +10,7 @@ import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.chain.LayerCosts;
 import org.estafette.algorithm.stage.chain.LayerPlacement;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.feature.stages.parts.StagesSection;
+import org.estafette.training.feature.stages.StagesSection;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -1,4 +1,4 @@
-package org.estafette.training.feature.stages.parts;
+package org.estafette.training.feature.stages;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +7,7 @@ import org.estafette.algorithm.stage.chain.ChainPlan;
 import org.estafette.algorithm.stage.chain.EightBits;
 import org.estafette.algorithm.stage.chain.LayerPlacement.Chain;
 import org.estafette.algorithm.stage.chain.LayerPlacement.Share;
-import org.estafette.training.feature.stages.parts.StagesSection.Activations;
+import org.estafette.training.feature.stages.StagesSection.Activations;
 
 /** Chooses the format in which activations cross each boundary of a chain. */
 public final class Boundaries {

@@ -1,4 +1,4 @@
-package org.estafette.training.feature.stages.parts;
+package org.estafette.training.feature.stages;
 
 import org.estafette.training.memory.WorkerNeed;
 

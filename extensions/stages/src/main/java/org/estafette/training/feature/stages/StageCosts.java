@@ -1,4 +1,4 @@
-package org.estafette.training.feature.stages.parts;
+package org.estafette.training.feature.stages;
 
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.feature.stages.parts.StagesSection.Activations;
+import org.estafette.training.feature.stages.StagesSection.Activations;
 import org.estafette.training.machine.DeviceCosts;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.ConfiguredModel;

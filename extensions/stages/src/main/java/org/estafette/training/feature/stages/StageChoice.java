@@ -1,4 +1,4 @@
-package org.estafette.training.feature.stages.parts;
+package org.estafette.training.feature.stages;
 
 import static org.estafette.training.plan.Capability.FULL_MODEL_ONLY;
 import static org.estafette.training.plan.Capability.FURTHER_GRADIENTS;

@@ -1,4 +1,4 @@
-package org.estafette.training.feature.stages.parts;
+package org.estafette.training.feature.stages;
 
 import java.util.List;
 import java.util.stream.IntStream;
