@@ -9,6 +9,9 @@ public interface ModelState extends AutoCloseable {
    */
   ModelState hold(boolean withOptimizers);
 
+  /** What it consists of, for users. */
+  String describe();
+
   @Override
   void close();
 }

@@ -15,6 +15,7 @@ import org.estafette.algorithm.model.CoreSize;
 import org.estafette.cli.InProcessCli.Result;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.FlatVector;
+import org.estafette.training.feature.core.CoreArchitecture;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,7 +109,10 @@ class CoreRunsTest {
     ModelFolder before = StoredModel.open(folder.resolve("run"), null);
     FlatVector change = StoredModel.open(folder.resolve(strategy), null).parameters();
     change.axpy(-1, before.parameters());
-    Core core = Core.of(before.form().layout(), before.form().core(new CoreSize(0.25, 1)).layout());
+    Core core =
+        Core.of(
+            before.form().layout(),
+            CoreArchitecture.of(before.form(), new CoreSize(0.25, 1)).layout());
 
     assertThat(core.cutFrom(change).squaredNorm()).isPositive();
     core.coverage().clear(change);

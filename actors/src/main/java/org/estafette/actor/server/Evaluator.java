@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.ModelState;
 import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
@@ -35,10 +35,10 @@ final class Evaluator implements ModelEvaluator {
         new ModelAt(parameters.vector(), version, tokens), parameters::close, config, last);
   }
 
-  /** The same for a model with paths; closes the modules. */
+  /** The same for a composite model, whose state it closes. */
   CompletionStage<@Nullable Validation> validate(
-      Modules modules, long version, long tokens, RunConfig config, boolean last) {
-    return validate(new ModelAt(modules, version, tokens), modules::close, config, last);
+      ModelState state, long version, long tokens, RunConfig config, boolean last) {
+    return validate(new ModelAt(state, version, tokens), state::close, config, last);
   }
 
   private CompletionStage<@Nullable Validation> validate(

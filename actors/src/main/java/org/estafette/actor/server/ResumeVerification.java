@@ -4,7 +4,6 @@ import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.control.EventLog;
-import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.training.checkpoint.CheckpointException;
@@ -50,9 +49,7 @@ final class ResumeVerification {
             generation,
             from.version(),
             from.counter(),
-            !(from.model() instanceof Modules modules)
-                ? VectorDigests.text(now)
-                : modules.plan().shape().modules() + " modules"));
+            from.model() == null ? VectorDigests.text(now) : from.model().describe()));
     CrashInjection.reached(CrashInjection.RESTORED);
   }
 }

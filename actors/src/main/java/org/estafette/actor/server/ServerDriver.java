@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
@@ -32,7 +33,6 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.ledger.LoopLedger;
-import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.ScriptQueue;
@@ -48,7 +48,6 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Pages;
 import org.estafette.training.checkpoint.CheckpointException;
-import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.fault.CrashInjection;
 import org.estafette.training.monitor.ComputingTime;
@@ -138,26 +137,17 @@ public final class ServerDriver implements ModelSource {
     }
     setup.budget().measured(setup.budget().batches(resume), resume.tokens());
     return restored(
-        setup, resume, setup.parts().servers().newServer(setup.start().run(), empty(setup)));
+        setup, resume, empty -> setup.parts().servers().newServer(setup.start().run(), empty));
   }
 
   /**
-   * A server that has filled a store with its modules. Any thread may call this.
+   * A new server that goes on from a saved state. Any thread may call this.
    *
-   * @param resume null for a new one
+   * @param create makes the server from a vector of zeros
    */
-  public static Server onModules(
-      RunActor.Setup setup, ModuleExchange paths, @Nullable ServerState resume, ModuleStore store) {
-    return resume == null
-        ? paths.filledServer(setup.start().run(), setup.model().initialParameters(), store)
-        : restored(setup, resume, paths.newServer(setup.start().run(), empty(setup), store));
-  }
-
-  private static Float32Vector empty(RunActor.Setup setup) {
-    return Float32Vector.allocate(setup.model().layout().length());
-  }
-
-  private static Server restored(RunActor.Setup setup, ServerState resume, Server server) {
+  public static Server restored(
+      RunActor.Setup setup, ServerState resume, Function<Float32Vector, Server> create) {
+    Server server = create.apply(Float32Vector.allocate(setup.model().layout().length()));
     // A finished run continues if its budget has been raised.
     boolean finished =
         resume.finished()

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.estafette.training.monitor.RunMonitor;
@@ -163,8 +163,9 @@ final class ValidationScheduler implements AutoCloseable {
   }
 
   private CompletionStage<@Nullable Validation> validate(ServerState state, boolean last) {
-    if (state.model() instanceof Modules modules && evaluator instanceof Evaluator own) {
-      return own.validate(modules.hold(false), state.version(), state.tokens(), config.now(), last);
+    if (state.model() instanceof ModelState composite && evaluator instanceof Evaluator own) {
+      return own.validate(
+          composite.hold(false), state.version(), state.tokens(), config.now(), last);
     }
     Lease parameters =
         model.hold(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));

@@ -10,7 +10,6 @@ import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.notice.Notice;
 import org.estafette.training.checkpoint.CheckpointException;
-import org.estafette.training.checkpoint.ModuleFiles;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.ConfigException;
@@ -31,8 +30,8 @@ public final class StoredModel {
   public static ModelFolder open(Path path, @Nullable Path base) throws IOException {
     ModelFolder.refuseGguf(path);
     StoredCheckpoint checkpoint = isExternal(path) ? null : CheckpointLocator.open(path);
-    if (checkpoint != null && ModuleFiles.areIn(checkpoint)) {
-      throw notOneModel(checkpoint);
+    if (checkpoint != null) {
+      checkpoint.requireOneModel();
     }
     Path found = checkpoint == null ? path : checkpoint.folder();
     HubName name = HubName.of(found);
@@ -94,20 +93,5 @@ public final class StoredModel {
         path.endsWith(RunFolder.BEST) && Files.isDirectory(path.resolveSibling("checkpoints"));
     return (!ofRun && HubName.of(path) != null)
         || (ModelFolder.is(path) && !Files.exists(path.resolve("manifest.json")));
-  }
-
-  /** The error for a command that needs a single model. */
-  public static ConfigException notOneModel(StoredCheckpoint checkpoint) throws IOException {
-    int paths = ModuleFiles.of(checkpoint).shape().paths();
-    return new ConfigException(
-        checkpoint.folder()
-            + " has "
-            + paths
-            + " paths, and other programs and runs take a single model; write one with: estafette"
-            + " checkpoint export "
-            + checkpoint.folder()
-            + " TARGET --path P (P from 0 to "
-            + (paths - 1)
-            + "; `generate` shows the path of a prompt)");
   }
 }

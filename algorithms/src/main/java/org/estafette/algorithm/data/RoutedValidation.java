@@ -13,4 +13,9 @@ public interface RoutedValidation extends Dataset {
 
   /** The tokens that a model reads in them. */
   long coveredTokens();
+
+  /** The data that holds the tokens, which is another if this is only a view of it. */
+  default Dataset source() {
+    return this;
+  }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the cache; gradients accumulate over the passes, in the batch's order. A batch with marks is
  * processed in {@linkplain Pack packs} of as many rows.
  */
-public abstract class Decoder implements LanguageModel, HasCore, Generator.Batching {
+public abstract class Decoder implements LanguageModel, Generator.Batching {
   private final Device device;
   private final DecoderConfig config;
   private final Layout architecture;
@@ -105,14 +105,14 @@ public abstract class Decoder implements LanguageModel, HasCore, Generator.Batch
     return factory.create(weights, largest, allocator);
   }
 
-  @Override
-  public Model core(CoreSize size) {
-    return config.core(size).create(device, limits);
+  /** The architecture. */
+  public final DecoderConfig config() {
+    return config;
   }
 
-  @Override
-  public Core slices(CoreSize size) {
-    return Core.of(architecture, config.core(size).layout(), config::stacked);
+  /** A new decoder of another architecture, with the device and the limits of this one. */
+  public final Model with(DecoderConfig other) {
+    return other.create(device, limits);
   }
 
   /** What this decoder is made of, which outlives it. */

@@ -29,14 +29,7 @@ public interface DecoderConfig {
   /** The shape of a block's attention for that many sequences and tokens. */
   AttentionShape attentionShape(int layer, int sequences, int tokens);
 
-  /**
-   * The configuration of a core; see {@link HasCore}.
-   *
-   * @throws IllegalArgumentException if there is none of that size
-   */
-  DecoderConfig core(CoreSize size);
-
-  /** The matrices that lie one below the other in a tensor, each of which a core slices. */
+  /** The number of matrices that lie one below the other in a tensor. */
   default int stacked(String tensor) {
     return 1;
   }

@@ -91,12 +91,6 @@ public record GptConfig(
   }
 
   @Override
-  public GptConfig core(CoreSize size) {
-    return new GptConfig(
-        vocabulary, context, size.layersOf(layers), heads, width, size.unitsOf(inner), tied);
-  }
-
-  @Override
   public Gpt create(Device device, TextLimits limits) {
     return new Gpt(device, this, limits);
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * layer, logits = x·Wᵀ + b. Without hidden layers it is multinomial logistic regression.
  */
 @API(status = API.Status.STABLE)
-public final class Mlp implements HasCore, Classifier, InputGradients {
+public final class Mlp implements Model, Classifier, InputGradients {
   private final Device device;
   private final MlpConfig config;
   private final Layout layout;
@@ -63,16 +63,9 @@ public final class Mlp implements HasCore, Classifier, InputGradients {
     return config;
   }
 
-  @Override
-  public Mlp core(CoreSize size) {
-    if (size.layers() > 0) {
-      throw new IllegalArgumentException(
-          "core.layers with a perceptron, which cannot skip a layer (expected core.width alone)");
-    }
-    List<Integer> kept = new ArrayList<>(config.widths());
-    kept.subList(1, kept.size() - 1).replaceAll(size::unitsOf);
-    return new Mlp(
-        device, new MlpConfig(kept, config.activation(), config.initialization()), batch);
+  /** A new perceptron of another architecture, with the device and the batch of this one. */
+  public Mlp with(MlpConfig other) {
+    return new Mlp(device, other, batch);
   }
 
   @Override

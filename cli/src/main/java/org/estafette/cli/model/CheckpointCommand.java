@@ -8,11 +8,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import org.estafette.actor.session.CheckpointLocator;
-import org.estafette.algorithm.path.ModuleStore;
-import org.estafette.algorithm.path.PathShape;
 import org.estafette.cli.manage.ControlCommands;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.safetensors.SafetensorsFile;
@@ -20,7 +17,7 @@ import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.checkpoint.CheckpointStore;
-import org.estafette.training.checkpoint.ModuleFiles;
+import org.estafette.training.checkpoint.CompositeFormat;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.checkpoint.Verification;
 import org.estafette.training.record.RunFolder;
@@ -164,8 +161,8 @@ public final class CheckpointCommand {
       System.out.println("  run      " + c.run() + ", version " + c.version());
       c.attributes().forEach((k, v) -> System.out.println("  " + k + " = " + v));
       System.out.println("  files    " + String.join(", ", c.files()));
-      if (ModuleFiles.areIn(c)) {
-        showModules(ModuleFiles.of(c));
+      if (c.isComposite()) {
+        CompositeFormat.of(c).describe(c).forEach(line -> System.out.println("  " + line));
         return ExitStatus.OK.code();
       }
       try (WeightFiles model = c.openModel()) {
@@ -179,31 +176,6 @@ public final class CheckpointCommand {
         System.out.printf(Locale.ROOT, "  %,d parameters%n", total);
       }
       return ExitStatus.OK.code();
-    }
-
-    private static void showModules(ModuleFiles modules) throws IOException {
-      PathShape shape = modules.shape();
-      long total = 0;
-      for (int module = 0; module < shape.modules(); module++) {
-        try (SafetensorsFile file = modules.open(module, ModuleStore.PARAMETERS)) {
-          long size = file.tensors().stream().mapToLong(StoredTensor::size).sum();
-          total += size;
-          System.out.printf(
-              Locale.ROOT,
-              "  module %s  version %d, %,d parameters%n",
-              shape.name(module),
-              modules.version(module),
-              size);
-        }
-      }
-      for (int number = 0; number < shape.paths(); number++) {
-        StringJoiner names = new StringJoiner(", ");
-        for (int level = 0; level < shape.levels(); level++) {
-          names.add(shape.name(shape.module(number, level)));
-        }
-        System.out.println("  path " + number + "      modules " + names);
-      }
-      System.out.printf(Locale.ROOT, "  %,d parameters%n", total);
     }
   }
 }

@@ -4,27 +4,21 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.actor.session.PretrainedModel;
 import org.estafette.actor.session.RecommendedModel;
 import org.estafette.actor.session.StoredModel;
-import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.data.RoutedValidation;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.algorithm.loss.Dpo;
-import org.estafette.algorithm.path.Modules;
-import org.estafette.algorithm.path.PathScores;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.GradientReport;
-import org.estafette.algorithm.train.LocalScorer;
-import org.estafette.algorithm.train.Measurement;
 import org.estafette.cli.options.BaseOption;
 import org.estafette.cli.options.ChatOptions;
+import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.options.ScoreOptions;
 import org.estafette.cli.options.TypedValues;
 import org.estafette.cli.print.ReadProgressPrinter;
@@ -46,7 +40,6 @@ import org.estafette.training.config.section.LossSection;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
-import org.estafette.training.engine.EngineWithCore;
 import org.estafette.training.engine.MappedModel;
 import org.estafette.training.feed.DataExtension;
 import org.estafette.training.feed.DataUse;
@@ -59,7 +52,6 @@ import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
-import org.estafette.training.score.Scoring;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -130,8 +122,8 @@ public final class EvaluateCommand implements Callable<Integer> {
               + " rate.")
   boolean gradients;
 
-  @Option(names = "--core", description = "Measure the run's core model.")
-  boolean core;
+  @Mixin
+  ProvidedOptions<Evaluation.Provider> provided = new ProvidedOptions<>(Evaluation.Provider.class);
 
   @Mixin ScoreOptions score = new ScoreOptions();
 
@@ -184,16 +176,14 @@ public final class EvaluateCommand implements Callable<Integer> {
       return diagnose();
     }
     if (StoredModel.isExternal(location)) {
-      if (core) {
-        throw StoredCore.none(location);
-      }
+      provided.all().forEach(provider -> provider.check(location, Optional.empty()));
       return evaluateFolder();
     }
     StoredCheckpoint checkpoint = CheckpointLocator.open(location);
     Path conf = configOf(checkpoint, "evaluate");
     RunConfig config = ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf)));
-    if (core && EngineKind.innerModel(config).isEmpty()) {
-      throw StoredCore.none(location);
+    for (Evaluation.Provider provider : provided.all()) {
+      provider.check(location, Optional.of(config));
     }
     if (EngineKind.of(config) == EngineKind.SCRIPT) {
       return evaluateScriptsModel(checkpoint.folder());
@@ -221,30 +211,24 @@ public final class EvaluateCommand implements Callable<Integer> {
       ChatSettings.checkFields(config, false);
     }
     try (RunParts parts = open(config, other)) {
-      Modules modules = StateCheckpoints.modules(checkpoint, parts);
-      if (modules != null && score.isGiven()) {
-        throw StoredModel.notOneModel(checkpoint);
+      Evaluation evaluation = evaluation(parts, limit(other), checkpoint.folder());
+      for (Evaluation.Provider provider : provided.all()) {
+        if (provider.measure(checkpoint, evaluation)) {
+          return ExitStatus.OK.code();
+        }
       }
-      if (modules != null) {
-        measurePaths(parts, limit(other), modules, checkpoint.folder());
-        return ExitStatus.OK.code();
-      }
+      checkpoint.requireOneModel();
       Float32Vector average = StateCheckpoints.average(checkpoint, parts.model()).orElse(null);
-      if (core) {
-        measureCore(parts, limit(other), checkpoint, average);
-        return ExitStatus.OK.code();
-      }
       if (config.model().lora().isEmpty()) {
         ModelFolder folder = average == null && !gradients ? folder(parts, checkpoint) : null;
         if (folder != null) {
-          measureMapped(parts, limit(other), folder, checkpoint.folder());
+          measureMapped(evaluation, folder);
           return ExitStatus.OK.code();
         }
         refuseFormat();
       }
       Float32Vector parameters = StateCheckpoints.parameters(checkpoint, parts.model());
-      measure(
-          parts.engine()::newScorer, parts, limit(other), parameters, average, checkpoint.folder());
+      evaluation.measure(parts.engine()::newScorer, parameters, average);
       if (gradients) {
         GradientAdvice.print(json ? System.err : System.out, config, gradients(parts, parameters));
       }
@@ -273,67 +257,6 @@ public final class EvaluateCommand implements Callable<Integer> {
     return !scores.isEmpty();
   }
 
-  private void measureCore(
-      RunParts parts, long limit, StoredCheckpoint checkpoint, @Nullable Float32Vector average)
-      throws IOException {
-    if (gradients || (inference.given().isPresent() && parts.config().model().lora().isEmpty())) {
-      throw new ConfigException(
-          "--core with "
-              + (gradients ? "--gradients" : "--base-format")
-              + ", which is for the full model (expected only one of the two)");
-    }
-    EngineWithCore engine = (EngineWithCore) parts.engine();
-    measure(
-        engine::newCoreScorer,
-        parts,
-        limit,
-        engine.slices().cutFrom(StateCheckpoints.parameters(checkpoint, parts.model())),
-        average == null ? null : engine.slices().cutFrom(average),
-        checkpoint.folder());
-  }
-
-  /** Has each document scored by its own path. */
-  private void measurePaths(RunParts parts, long limit, Modules modules, Path of) {
-    if (gradients) {
-      throw new ConfigException(
-          "--gradients with "
-              + of
-              + ", whose paths each have their own (expected a run without --paths)");
-    }
-    if (parts.config().model().lora().isEmpty() && inference.given().isPresent()) {
-      throw new ConfigException(
-          "--base-format "
-              + inference.format
-              + " for "
-              + of
-              + ", whose paths are measured in float32 (expected adapters, or a path that"
-              + " `checkpoint export --path P` has written)");
-    }
-    RoutedValidation routed = (RoutedValidation) parts.dataset();
-    Batch.Tokens batch = (Batch.Tokens) routed.newBatch(parts.config().model().stepBatch());
-    Float32Vector parameters = Float32Vector.allocate(parts.model().layout().length());
-    try (DeviceValidator validator = parts.javaEngine().newScorer()) {
-      long count = Math.min(limit, routed.coveringBatches(batch.size()));
-      IntConsumer load =
-          number -> {
-            modules.readPath(number, parameters);
-            validator.load(parameters);
-          };
-      PathScores scores =
-          PathScores.measure(
-              validator, routed, batch, modules.plan().shape().paths(), load, 0, count);
-      EvaluationReport report =
-          new EvaluationReport(
-              of,
-              scores.total(routed.coveredTokens()),
-              routed.bytesPerToken(),
-              count == limit,
-              Double.NaN,
-              scores.ofPaths());
-      System.out.println(json ? report.toJson() : report.toString());
-    }
-  }
-
   /** The configuration of a checkpoint's run, without which the command cannot work. */
   public static Path configOf(StoredCheckpoint checkpoint, String command) {
     Path conf = RunFolder.ofCheckpoint(checkpoint.folder()).config();
@@ -349,11 +272,8 @@ public final class EvaluateCommand implements Callable<Integer> {
   }
 
   private int diagnose() throws Exception {
-    if (gradients || core) {
-      throw new ConfigException(
-          "--diagnostic with "
-              + (core ? "--core" : "--gradients")
-              + " (expected only one of the two)");
+    if (gradients) {
+      throw new ConfigException("--diagnostic with --gradients (expected only one of the two)");
     }
     Solution other = null;
     if (diagnostics.other != null) {
@@ -381,7 +301,7 @@ public final class EvaluateCommand implements Callable<Integer> {
   }
 
   /** The checkpoint of a run whose model Estafette can compute. */
-  private static StoredCheckpoint ofOwnModel(Path run) throws IOException {
+  private StoredCheckpoint ofOwnModel(Path run) throws IOException {
     StoredCheckpoint checkpoint = StoredModel.isExternal(run) ? null : CheckpointLocator.open(run);
     if (checkpoint == null
         || EngineKind.of(ConfigReader.recorded(configOf(checkpoint, "evaluate")))
@@ -395,6 +315,7 @@ public final class EvaluateCommand implements Callable<Integer> {
               + " (expected the folder or a checkpoint of a run that Estafette has trained"
               + " itself)");
     }
+    provided.all().forEach(provider -> provider.checkDiagnostic(checkpoint));
     return checkpoint;
   }
 
@@ -502,18 +423,13 @@ public final class EvaluateCommand implements Callable<Integer> {
                 + " on preferences, whose loss compares a model with the one that its training"
                 + " began with (expected a run's folder or one of its checkpoints, or other data)");
       }
+      Evaluation evaluation = evaluation(parts, limit(all), location);
       boolean replaced = given.has("model.init") || given.has("model.adapter");
       if (!replaced && canMap(parts, model.folder())) {
-        measureMapped(parts, limit(all), model.folder(), location);
+        measureMapped(evaluation, model.folder());
       } else {
         refuseFormat();
-        measure(
-            parts.engine()::newScorer,
-            parts,
-            limit(all),
-            parts.model().initialParameters(),
-            null,
-            location);
+        evaluation.measure(parts.engine()::newScorer, parts.model().initialParameters(), null);
       }
     }
     return ExitStatus.OK.code();
@@ -619,50 +535,16 @@ public final class EvaluateCommand implements Callable<Integer> {
     }
   }
 
-  private void measureMapped(RunParts parts, long limit, ModelFolder folder, Path of)
-      throws IOException {
-    try (MappedModel weights = inference.map(folder)) {
-      Supplier<LocalScorer> validator = () -> parts.engine().newScorer(weights);
-      measure(validator, parts, limit, weights.parameters(), null, of);
-    }
+  private Evaluation evaluation(RunParts parts, long limit, Path of) {
+    Optional<String> format = inference.given().map(_ -> inference.format);
+    return new Evaluation(
+        parts, limit, of, new Evaluation.Asked(score.isGiven(), gradients, format), score, json);
   }
 
-  /**
-   * @param average the running mean of the parameters; null if there is none
-   */
-  private void measure(
-      Supplier<LocalScorer> validators,
-      RunParts parts,
-      long limit,
-      Float32Vector parameters,
-      @Nullable Float32Vector average,
-      Path of) {
-    Scoring scoring = score.isGiven() ? score.open(parts) : null;
-    Dataset dataset = parts.dataset();
-    try (LocalScorer validator = validators.get()) {
-      validator.load(parameters);
-      if (scoring != null) {
-        score.print(scoring, validator.generator(), of, json);
-        return;
-      }
-      Measurement measured = validator.measure(limit);
-      double ofAverage = Double.NaN;
-      if (average != null) {
-        validator.load(average);
-        ofAverage = validator.measure(limit).score().loss();
-      }
-      boolean text = dataset.newBatch(1) instanceof Batch.Tokens;
-      EvaluationReport report =
-          new EvaluationReport(
-              of,
-              measured,
-              text ? dataset.bytesPerToken() : 0,
-              measured.batches() == limit,
-              ofAverage,
-              List.of());
-      System.out.println(json ? report.toJson() : report.toString());
-    } catch (IllegalArgumentException unsuitableData) {
-      throw new ConfigException(String.valueOf(unsuitableData.getMessage()), unsuitableData);
+  private void measureMapped(Evaluation evaluation, ModelFolder folder) throws IOException {
+    try (MappedModel weights = inference.map(folder)) {
+      evaluation.measure(
+          () -> evaluation.parts().engine().newScorer(weights), weights.parameters(), null);
     }
   }
 }

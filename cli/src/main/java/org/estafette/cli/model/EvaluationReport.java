@@ -2,7 +2,6 @@ package org.estafette.cli.model;
 
 import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.model.Score;
@@ -16,7 +15,7 @@ import org.estafette.training.record.NumberFormats;
  * @param bytesPerToken bytes of text that a token stands for; 0 for models of other data
  * @param limited whether the limit on batches was reached
  * @param ofAverage loss of the running mean of the parameters; NaN if there is none
- * @param ofPaths what each path measured; empty if the model has none
+ * @param details what an extension adds
  */
 record EvaluationReport(
     Path model,
@@ -24,7 +23,7 @@ record EvaluationReport(
     double bytesPerToken,
     boolean limited,
     double ofAverage,
-    List<Measurement> ofPaths) {
+    Evaluation.Details details) {
   private static final double BIT = Math.log(2);
 
   /** Whether the loss is a mean over tokens, and not over pairs of preferences. */
@@ -55,12 +54,7 @@ record EvaluationReport(
     if (!Double.isNaN(ofAverage)) {
       json.append(String.format(Locale.ROOT, " \"validation_loss_of_average\": %.6f,", ofAverage));
     }
-    if (!ofPaths.isEmpty()) {
-      json.append(
-          ofPaths.stream()
-              .map(EvaluationReport::pathAsJson)
-              .collect(Collectors.joining(", ", " \"paths\": [", "],")));
-    }
+    details.fields().forEach((name, value) -> json.append(" \"" + name + "\": " + value + ","));
     if (bytesPerToken > 0) {
       json.append(" \"counted_tokens\": ").append(measured.counted()).append(',');
     }
@@ -72,28 +66,6 @@ record EvaluationReport(
             measured.available(),
             measured.batches()));
     return json.toString();
-  }
-
-  private static String pathAsJson(Measurement path) {
-    return String.format(
-        Locale.ROOT,
-        "{\"validation_loss\": %s, \"counted_tokens\": %d}",
-        path.terms() == 0 ? "null" : String.format(Locale.ROOT, "%.6f", path.score().loss()),
-        path.counted());
-  }
-
-  private String linesOfPaths() {
-    StringBuilder lines = new StringBuilder();
-    for (int number = 0; number < ofPaths.size(); number++) {
-      Measurement path = ofPaths.get(number);
-      lines.append(String.format(Locale.ROOT, "%npath %-2d         ", number));
-      lines.append(
-          path.terms() == 0
-              ? "got none of the data"
-              : String.format(
-                  Locale.ROOT, "%.4f nats over %,d tokens", path.score().loss(), path.counted()));
-    }
-    return lines.toString();
   }
 
   @Override
@@ -139,7 +111,10 @@ record EvaluationReport(
                   ? "the limit is --batches " + measured.batches()
                   : "this model reads only full sequences");
     }
-    text += linesOfPaths();
+    text +=
+        details.lines().stream()
+            .map(line -> System.lineSeparator() + line)
+            .collect(Collectors.joining());
     return Double.isNaN(ofAverage)
         ? text
         : text

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.actor.session.RecommendedModel;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.cli.options.BaseOption;
+import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.print.JoinLines;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.ModelFileException;
@@ -41,7 +41,6 @@ import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Notice;
 import org.estafette.training.checkpoint.GgufExport;
 import org.estafette.training.checkpoint.ModelExport;
-import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
@@ -94,14 +93,8 @@ public final class ExportCommand implements Callable<Integer> {
               + " for a new one; f32 if that type would round a part of the fine-tune away.")
   @Nullable String dtype;
 
-  @Option(
-      names = "--path",
-      paramLabel = "P",
-      description = "For a run with --paths: the path to write, from 0.")
-  @Nullable Integer chosen;
-
-  @Option(names = "--core", description = "Write only the run's core model.")
-  boolean core;
+  @Mixin
+  ProvidedOptions<ModelPart.OfExport> parts = new ProvidedOptions<>(ModelPart.OfExport.class);
 
   @Option(
       names = "--long-context",
@@ -110,47 +103,21 @@ public final class ExportCommand implements Callable<Integer> {
               + " differently.")
   boolean longContext;
 
-  private final StoredCore stored = new StoredCore();
-
-  /** Null unless the model has paths. */
-  private @Nullable StoredPaths paths;
-
   @Override
   public Integer call() throws Exception {
     path = new RecommendedModel(path).orRefuse(ExportCommand::tell);
     try (var _ = ComputeThreads.use(ConfiguredThreads.processors());
-        StoredPaths found = StoredPaths.find(path, chosen);
-        stored) {
-      paths = found;
+        ModelPart part = ModelPart.chosen(parts.all(), path, base.folder)) {
       if (target.toString().toLowerCase(Locale.ROOT).endsWith(".gguf")) {
-        writeGguf();
+        writeGguf(part);
       } else if (longContext) {
         throw new ConfigException(
             "--long-context with the folder " + target + " (expected a file that ends in .gguf)");
       } else {
-        writeFolder();
+        writeFolder(part);
       }
     }
     return ExitStatus.OK.code();
-  }
-
-  /** The model, before its core is taken. */
-  private ModelFolder open() throws IOException {
-    if (paths == null) {
-      return StoredModel.open(path, base.folder);
-    }
-    if (core) {
-      throw StoredCore.none(path);
-    }
-    if (chosen == null) {
-      throw paths.noneChosen();
-    }
-    return paths.open(chosen, base.folder);
-  }
-
-  private ModelCard cardOf(ModelFolder full, ExportType type) throws IOException {
-    String part = core ? "the core model" : paths != null ? "path " + chosen : "";
-    return new ModelCard(path, full, part, type, ExportCommand::caution);
   }
 
   private static void tell(Notice notice) {
@@ -180,16 +147,16 @@ public final class ExportCommand implements Callable<Integer> {
     return tokenizer;
   }
 
-  private void writeGguf() throws IOException {
+  private void writeGguf(ModelPart part) throws IOException {
     WeightFormat named = dtype == null ? null : ggufType(dtype).format();
     GgufExport export = new GgufExport(target);
-    ModelFolder opened = open();
+    ModelFolder opened = part.open();
     // A quantized base would round back to itself in its own type, and lose the adapter. The
     // original weights round to that same base, but keep the adapter's change on average.
     boolean again =
         named != null && named.block() > 1 && BaseFormat.of(opened).equals(Optional.of(named));
     ModelFolder full = again ? opened : opened.asTrained();
-    ModelFolder folder = core ? stored.of(full) : full;
+    ModelFolder folder = part.cut(full);
     ExportType chosenType = typeOf(full, named, WeightFormat.FLOAT16);
     GgufType type = GgufType.of(chosenType.format());
     Tokenizer tokenizer = tokenizerOf(folder);
@@ -207,7 +174,7 @@ public final class ExportCommand implements Callable<Integer> {
       throw needsConverter(type, e);
     }
     model.cautions().forEach(ExportCommand::caution);
-    ModelCard card = cardOf(full, chosenType);
+    ModelCard card = new ModelCard(path, full, part.name(), chosenType, ExportCommand::caution);
     Map<String, Path> beside = export.write(model, card.text(stem(), tokenizer), card.terms());
     Optional<String> obstacle = model.whyNotForOllama();
     if (obstacle.isPresent()) {
@@ -257,19 +224,17 @@ public final class ExportCommand implements Callable<Integer> {
         cause);
   }
 
-  private void writeFolder() throws IOException {
+  private void writeFolder(ModelPart part) throws IOException {
     WeightFormat named = dtype == null ? null : folderType(dtype);
-    if (core && !StoredModel.isExternal(path)) {
-      StoredCheckpoint checkpoint = CheckpointLocator.open(path);
-      if (!ModelFolder.is(checkpoint.folder())) {
-        WeightFormat format = named == null ? WeightFormat.FLOAT32 : named;
-        StoredCore.weightsOf(checkpoint).write(target, dtype(format));
-        System.out.println("  model     " + target + ", " + format);
-        return;
-      }
+    Optional<ModelExport> bare = part.bareWeights();
+    if (bare.isPresent()) {
+      WeightFormat format = named == null ? WeightFormat.FLOAT32 : named;
+      bare.get().write(target, dtype(format));
+      System.out.println("  model     " + target + ", " + format);
+      return;
     }
-    ModelFolder full = open().asTrained();
-    ModelFolder folder = core ? stored.of(full) : full;
+    ModelFolder full = part.open().asTrained();
+    ModelFolder folder = part.cut(full);
     ModelArchitecture form = folder.form();
     Tokenizer tokenizer = null;
     if (folder.hasTokenizer()) {
@@ -283,7 +248,7 @@ public final class ExportCommand implements Callable<Integer> {
     TransformersFiles beside =
         tokenizer == null ? TransformersFiles.of(config) : TransformersFiles.of(config, tokenizer);
     Map<String, byte[]> files = new TreeMap<>(beside.files());
-    ModelCard card = cardOf(full, type);
+    ModelCard card = new ModelCard(path, full, part.name(), type, ExportCommand::caution);
     files.put(ModelTerms.CARD, card.text(target, tokenizer).getBytes(StandardCharsets.UTF_8));
     files.putAll(card.terms().files());
     if (form.isMultimodal()) {

@@ -30,6 +30,7 @@ import org.estafette.algorithm.tokenizer.DocumentMarks;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.cli.options.BaseOption;
+import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.options.TypedValues;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.device.ComputePrecision;
@@ -138,41 +139,28 @@ public final class GenerateCommand implements Callable<Integer> {
       description = "Print the weights' format, and the tokens per second, on standard error.")
   boolean speed;
 
-  @Option(
-      names = "--path",
-      paramLabel = "P",
-      description = "For a run with --paths: the path that writes. Default: that of the prompt.")
-  @Nullable Integer chosen;
-
-  @Option(names = "--core", description = "Use only the run's core model.")
-  boolean core;
+  @Mixin
+  ProvidedOptions<ModelPart.OfGenerate> parts = new ProvidedOptions<>(ModelPart.OfGenerate.class);
 
   @Override
   public Integer call() throws Exception {
     path = new RecommendedModel(path).orLast(GenerateCommand::tell);
     try (var _ = inference.begin();
         var _ = KernelWarmUp.ofGeneration(inference.given().orElse(WeightFormat.BFLOAT16));
-        StoredPaths paths = StoredPaths.find(path, chosen);
-        StoredCore stored = new StoredCore()) {
-      generate(paths, stored);
+        ModelPart part = ModelPart.chosen(parts.all(), path, base.folder)) {
+      generate(part);
     }
     return ExitStatus.OK.code();
   }
 
-  private void generate(@Nullable StoredPaths paths, StoredCore stored) throws IOException {
+  private void generate(ModelPart part) throws IOException {
     TypedValues.atLeast(0, "--tokens", tokens);
     TypedValues.atLeast(0, "--temperature", temperature);
     TypedValues.atLeast(0, "--top-k", topK);
     if (!chat && !system.isEmpty()) {
       throw new ConfigException("--system without --chat (expected both, or neither)");
     }
-    if (core && paths != null) {
-      throw StoredCore.none(path);
-    }
-    // All paths have the same tokenizer and architecture.
-    ModelFolder full =
-        paths == null ? StoredModel.open(path, base.folder) : paths.open(0, base.folder);
-    ModelFolder folder = core ? stored.of(full) : full;
+    ModelFolder folder = part.cut(part.open());
     Optional<Path> conf = StoredModel.runConfig(path);
     Tokenizer tokenizer =
         TransformersFiles.withStops(
@@ -190,11 +178,11 @@ public final class GenerateCommand implements Callable<Integer> {
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
 
     try (LoadedModel model = new LoadedModel(seen, !bytes && !StoredModel.isFromScratch(path))) {
-      if (paths == null) {
+      if (part.byPrompt().isEmpty()) {
         model.load(folder);
       }
       if (conversation == null) {
-        TextGenerator generator = model.generator(paths, text);
+        TextGenerator generator = model.generator(part, text);
         out.print(start);
         // A byte-level model continues past the end of a document.
         Set<Integer> stops = bytes ? Set.of() : tokenizer.stops();
@@ -206,7 +194,7 @@ public final class GenerateCommand implements Callable<Integer> {
             conversation,
             input -> {
               VocabularyCheck.checkPrompt(input, rows, tokenizer);
-              return answer(model.generator(paths, input), seen, parser, input, out);
+              return answer(model.generator(part, input), seen, parser, input, out);
             },
             out);
       }
@@ -221,7 +209,7 @@ public final class GenerateCommand implements Callable<Integer> {
     }
   }
 
-  /** The model on its device. One with paths is loaded when the first prompt has chosen a path. */
+  /** The model on its device. One that depends on the prompt is loaded for the first prompt. */
   private final class LoadedModel implements AutoCloseable {
 
     private final int context;
@@ -309,16 +297,9 @@ public final class GenerateCommand implements Callable<Integer> {
       return model.generator(adapters);
     }
 
-    TextGenerator generator(@Nullable StoredPaths paths, int[] text) {
-      if (generator == null && paths != null) {
-        int number = chosen != null ? chosen : paths.route(text);
-        System.err.println(
-            "  path      "
-                + number
-                + " of "
-                + paths.count()
-                + (chosen != null ? "" : ", chosen by the router"));
-        Uncheck.run(() -> load(paths.open(number, base.folder)));
+    TextGenerator generator(ModelPart part, int[] text) {
+      if (generator == null) {
+        Uncheck.run(() -> load(part.byPrompt().orElseThrow().apply(text)));
       }
       return Objects.requireNonNull(generator);
     }

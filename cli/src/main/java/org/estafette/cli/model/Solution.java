@@ -13,7 +13,6 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.notice.Notice;
-import org.estafette.training.checkpoint.ModuleFiles;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
@@ -37,12 +36,7 @@ record Solution(
    * @throws ConfigException if the checkpoint is not one model
    */
   static Solution of(StoredCheckpoint checkpoint, RunParts parts) throws IOException {
-    if (ModuleFiles.areIn(checkpoint)) {
-      throw new ConfigException(
-          "--diagnostic with "
-              + checkpoint.folder()
-              + ", whose paths are several models (expected a run without --paths)");
-    }
+    checkpoint.requireOneModel();
     Map<String, Object> architecture = new TreeMap<>(parts.model().spec().transformersConfig());
     ModelSection model = parts.config().model();
     // Adapters mean nothing without the very weights below them.

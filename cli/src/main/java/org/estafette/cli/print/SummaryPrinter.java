@@ -22,10 +22,10 @@ import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StrategyWords;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.model.BaseSettings;
-import org.estafette.training.plan.Capability;
-import org.estafette.training.plan.SharedModelKind;
+import org.estafette.training.plan.PlanExtension;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
 import org.estafette.training.record.RunFolder;
@@ -188,7 +188,10 @@ public final class SummaryPrinter {
               + " checkpoint export "
               + path
               + (needsConverter(config, checkpoint) ? " my-model" : " my-model.gguf --dtype q8_0")
-              + (!SharedModelKind.of(config).offers(Capability.SINGLE_MODEL) ? " --path 0" : ""));
+              + Extensions.all(PlanExtension.class).stream()
+                  .flatMap(extension -> extension.exportOptions(config).stream())
+                  .map(option -> " " + option)
+                  .collect(Collectors.joining()));
     } else {
       out.println(
           "  sample    "

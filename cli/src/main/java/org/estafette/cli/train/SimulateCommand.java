@@ -31,7 +31,6 @@ import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.plan.EngineKind;
@@ -80,9 +79,9 @@ public final class SimulateCommand implements Callable<Integer> {
             Notice.caution("no effect in this run: gateway.* (needs `estafette train`)")
                 .indented());
       }
-      if (parts.exchange() instanceof ModuleExchange paths && paths.servers() > 0) {
+      for (String key : parts.exchange().notSimulated()) {
         out.println(
-            Notice.caution("no effect in this run: paths.servers (needs `estafette train`)")
+            Notice.caution("no effect in this run: " + key + " (needs `estafette train`)")
                 .indented());
       }
       parts.cautions().forEach(Notices.printer(out));
@@ -100,7 +99,7 @@ public final class SimulateCommand implements Callable<Integer> {
   /** A simulation is not fitted to the machine, so this refuses only what is far too large. */
   private static void checkMemory(RunParts parts) {
     RunConfig config = parts.config();
-    int copies = parts.exchange() instanceof ModuleExchange ? 1 : config.workers().count();
+    int copies = parts.exchange().composite().isPresent() ? 1 : config.workers().count();
     double least = (double) copies * parts.model().layout().length() * Float.BYTES;
     if (parts.plan().engine() == EngineKind.JAVA && Devices.gpus().isEmpty()) {
       least = Math.max(least, (double) parts.engine().memory().worker().bytes());

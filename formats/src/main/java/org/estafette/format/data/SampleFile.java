@@ -15,7 +15,7 @@ import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
-import org.estafette.algorithm.data.Routing;
+import org.estafette.algorithm.data.RoutedValidation;
 import org.estafette.algorithm.data.RowTable;
 import org.estafette.algorithm.data.StoredRows;
 import org.estafette.algorithm.data.TextDataset;
@@ -61,7 +61,7 @@ public final class SampleFile {
    */
   public static void write(Dataset data, Path file) throws IOException {
     try (SampleOutput out = new SampleOutput(Files.newOutputStream(file))) {
-      switch (Routing.unrouted(data)) {
+      switch (source(data)) {
         case TokenDataset text -> write(text, out);
         case ExampleDataset chats -> write(chats, out);
         case TextDataset text -> {
@@ -224,10 +224,14 @@ public final class SampleFile {
     return examples;
   }
 
+  private static Dataset source(Dataset data) {
+    return data instanceof RoutedValidation routed ? routed.source() : data;
+  }
+
   /** The text of up to so many passages each of the training and the validation data. */
   public static List<String> passages(Dataset data, int most) {
     List<int[]> passages = new ArrayList<>();
-    switch (Routing.unrouted(data)) {
+    switch (source(data)) {
       case TokenDataset text -> {
         for (TokenArray all : List.of(text.corpus().training(), text.corpus().validation())) {
           long step = Math.max(PASSAGE, all.length() / most);

@@ -3,7 +3,6 @@ package org.estafette.format.model;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,9 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.estafette.algorithm.model.CoreSize;
 import org.estafette.algorithm.model.DecoderConfig;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.LanguageModel;
@@ -327,27 +326,10 @@ public final class ModelArchitecture {
     return changed;
   }
 
-  /**
-   * The architecture of a core.
-   *
-   * @throws IllegalArgumentException if there is none of that size
-   */
-  public ModelArchitecture core(CoreSize size) {
-    DecoderConfig core = config().core(size);
+  /** The built-in architecture whose {@code config.json} differs from this one's by that edit. */
+  public ModelArchitecture edited(Consumer<ObjectNode> edit) {
     ObjectNode changed = json.deepCopy();
-    if (core instanceof GptConfig gpt) {
-      changed.put("n_inner", gpt.inner()).put("n_layer", gpt.layers()).remove("num_hidden_layers");
-    } else {
-      changed.put("intermediate_size", ((LlamaConfig) core).inner());
-      changed.put("num_hidden_layers", core.layers());
-    }
-    for (String key : List.of("layer_types", "no_rope_layers")) {
-      if (changed.get(key) instanceof ArrayNode ofLayers) {
-        while (ofLayers.size() > core.layers()) {
-          ofLayers.remove(core.layers());
-        }
-      }
-    }
+    edit.accept(changed);
     return of(changed, false);
   }
 

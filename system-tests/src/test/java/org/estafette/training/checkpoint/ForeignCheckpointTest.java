@@ -97,7 +97,8 @@ final class ForeignCheckpointTest {
 
   static final class PrintManifest {
     static String text() {
-      return new String(Manifest.encode("run", 1, List.of(), Map.of("a", 1)), UTF_8);
+      return new String(
+          Manifest.encode(Manifest.SCHEMA, "run", 1, List.of(), Map.of("a", 1)), UTF_8);
     }
 
     public static void main(String[] args) {

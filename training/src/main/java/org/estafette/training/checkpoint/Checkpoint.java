@@ -6,8 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import org.estafette.algorithm.path.Modules;
-import org.estafette.algorithm.path.Router;
 import org.estafette.format.model.Transformers;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.format.tokenizer.ChatTemplates;
@@ -22,19 +20,15 @@ import org.jspecify.annotations.Nullable;
 public final class Checkpoint {
   static final String STATE = "state.safetensors";
   static final String CONFIG = "config.json";
-  private static final Set<String> RESERVED =
-      Set.of(CONFIG, Manifest.NAME, WeightFiles.INDEX, ModuleFiles.INDEX);
+  private static final Set<String> RESERVED = Set.of(CONFIG, Manifest.NAME, WeightFiles.INDEX);
 
   /** A vector with its layout, under a name. */
   record NamedVector(String name, Layout layout, FlatVector vector) {}
 
-  /** A model with paths. */
-  record Paths(Modules modules, Router router) {}
-
   private final String run;
   private final long version;
   private final @Nullable NamedVector model;
-  private final @Nullable Paths paths;
+  private final @Nullable CompositeWriter composite;
   private final UnaryOperator<String> modelNames;
   private final boolean adapters;
   private final @Nullable ScriptWeights scriptWeights;
@@ -47,7 +41,7 @@ public final class Checkpoint {
     this.run = b.run;
     this.version = b.version;
     this.model = b.model;
-    this.paths = b.paths;
+    this.composite = b.composite;
     this.modelNames = b.modelNames;
     this.adapters = b.adapters;
     this.scriptWeights = b.scriptWeights;
@@ -85,13 +79,13 @@ public final class Checkpoint {
     return version;
   }
 
-  /** Null if the model has paths. */
+  /** Null if the model is composite. */
   @Nullable NamedVector model() {
     return model;
   }
 
-  @Nullable Paths paths() {
-    return paths;
+  @Nullable CompositeWriter composite() {
+    return composite;
   }
 
   UnaryOperator<String> modelNames() {
@@ -123,7 +117,9 @@ public final class Checkpoint {
     return attributes;
   }
 
-  /** About the size of its files. It leaves out modules, and what a script does not train. */
+  /**
+   * About the size of its files. It leaves out a composite model, and what a script does not train.
+   */
   long leastBytes() {
     long values = vectors.stream().mapToLong(v -> v.vector().length()).sum();
     return Float.BYTES * (values + (model == null ? 0 : model.vector().length()))
@@ -135,7 +131,7 @@ public final class Checkpoint {
     private final String run;
     private final long version;
     private @Nullable NamedVector model;
-    private @Nullable Paths paths;
+    private @Nullable CompositeWriter composite;
     private UnaryOperator<String> modelNames = UnaryOperator.identity();
     private boolean adapters;
     private @Nullable ScriptWeights scriptWeights;
@@ -163,9 +159,9 @@ public final class Checkpoint {
       return this;
     }
 
-    /** Instead of {@link #model}, for one with paths: see {@link ModuleFiles}. */
-    public Builder paths(Modules modules, Router router, UnaryOperator<String> names) {
-      this.paths = new Paths(modules, router);
+    /** Takes the place of {@link #model} for a model that consists of several. */
+    public Builder composite(CompositeWriter writer, UnaryOperator<String> names) {
+      this.composite = writer;
       this.modelNames = names;
       return this;
     }
@@ -227,7 +223,7 @@ public final class Checkpoint {
      * @throws IllegalStateException if it has no model
      */
     public Checkpoint build() {
-      if (model == null && paths == null) {
+      if (model == null && composite == null) {
         throw new IllegalStateException("a checkpoint needs a model: call model(...) first");
       }
       return new Checkpoint(this);

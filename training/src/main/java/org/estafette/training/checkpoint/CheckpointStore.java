@@ -388,7 +388,13 @@ public final class CheckpointStore {
       List<FileEntry> files = writeFiles(temporary, checkpoint);
       Map<String, Object> attributes = new LinkedHashMap<>(checkpoint.attributes());
       attributes.putAll(described.get());
-      byte[] manifest = Manifest.encode(checkpoint.run(), checkpoint.version(), files, attributes);
+      byte[] manifest =
+          Manifest.encode(
+              checkpoint.composite() == null ? Manifest.SCHEMA : Manifest.COMPOSITE,
+              checkpoint.run(),
+              checkpoint.version(),
+              files,
+              attributes);
       disk.write(temporary.resolve(Manifest.NAME), manifest);
       disk.forceFolder(temporary);
       if (intact) {
@@ -431,8 +437,7 @@ public final class CheckpointStore {
     NamedVector model = checkpoint.model();
     ScriptWeights script = checkpoint.scriptWeights();
     if (model == null) {
-      Checkpoint.Paths paths = Objects.requireNonNull(checkpoint.paths());
-      ModuleFiles.write(checkpoint, paths.modules(), paths.router(), out);
+      Objects.requireNonNull(checkpoint.composite()).writeTo(new CompositeOutput(checkpoint, out));
     } else if (script != null) {
       script.write(model, out);
     } else {
@@ -458,7 +463,7 @@ public final class CheckpointStore {
 
   private static void requireFinite(Checkpoint checkpoint) throws CheckpointException {
     NamedVector model = checkpoint.model();
-    if (model != null) { // Modules are checked as they are written.
+    if (model != null) { // A composite model is checked as it is written.
       requireFinite(checkpoint, model);
     }
     for (NamedVector vector : checkpoint.vectors()) {

@@ -15,7 +15,7 @@ import org.estafette.training.checkpoint.Manifest.FileEntry;
 import org.estafette.training.checkpoint.Manifest.TensorEntry;
 
 /** Writes the files of a checkpoint or an exported model, and records their checksums. */
-final class FolderWriter {
+public final class FolderWriter {
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .enable(SerializationFeature.INDENT_OUTPUT)
@@ -26,16 +26,21 @@ final class FolderWriter {
   private final Path folder;
   private final List<FileEntry> entries = new ArrayList<>();
 
+  /** Writes into a folder that exists. */
+  public FolderWriter(Path folder) {
+    this(new DurableFiles(CrashPoints.NONE), folder);
+  }
+
   FolderWriter(DurableFiles disk, Path folder) {
     this.disk = disk;
     this.folder = folder;
   }
 
-  void json(String name, Object value) throws IOException {
+  public void json(String name, Object value) throws IOException {
     files(Map.of(name, JSON.writeValueAsBytes(value)));
   }
 
-  void files(Map<String, byte[]> files) throws IOException {
+  public void files(Map<String, byte[]> files) throws IOException {
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       Path path = folder.resolve(file.getKey());
       Path inner = file.getKey().contains("/") ? path.getParent() : null;
@@ -49,7 +54,7 @@ final class FolderWriter {
     }
   }
 
-  void tensors(String name, SafetensorsWriter writer) throws IOException {
+  public void tensors(String name, SafetensorsWriter writer) throws IOException {
     List<TensorEntry> tensors = new ArrayList<>();
     DurableFiles.Content content =
         sink -> writer.writeTo(sink).forEach((t, crc) -> tensors.add(entry(t, crc)));

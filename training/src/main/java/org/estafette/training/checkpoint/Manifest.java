@@ -35,8 +35,8 @@ record Manifest(
   static final String NAME = "manifest.json";
   static final int SCHEMA = 1;
 
-  /** Of a checkpoint with paths, whose modules have files of their own. */
-  private static final int SCHEMA_OF_PATHS = 2;
+  /** The schema of a checkpoint whose model is in the files of a {@link CompositeFormat}. */
+  static final int COMPOSITE = 2;
 
   private static final String ZEROS = "00000000";
   private static final String CRC_FIELD = "\"crc32c\" : \"";
@@ -69,11 +69,10 @@ record Manifest(
   }
 
   static byte[] encode(
-      String run, long version, List<FileEntry> files, Map<String, Object> attributes) {
+      int schema, String run, long version, List<FileEntry> files, Map<String, Object> attributes) {
     try {
-      boolean paths = files.stream().anyMatch(f -> f.name().equals(ModuleFiles.INDEX));
-      Manifest zeroed =
-          new Manifest(paths ? SCHEMA_OF_PATHS : SCHEMA, run, version, files, attributes, ZEROS);
+
+      Manifest zeroed = new Manifest(schema, run, version, files, attributes, ZEROS);
       byte[] bytes = JSON.writeValueAsBytes(zeroed);
       byte[] crc = hex(crc(bytes)).getBytes(StandardCharsets.US_ASCII);
       System.arraycopy(crc, 0, bytes, crcPosition(bytes), crc.length);
@@ -104,7 +103,7 @@ record Manifest(
     }
     try {
       int schema = JSON.readTree(bytes).path("schema").asInt();
-      if (schema != SCHEMA && schema != SCHEMA_OF_PATHS) {
+      if (schema != SCHEMA && schema != COMPOSITE) {
         throw new CheckpointException(
             file
                 + ": schema="
@@ -112,7 +111,7 @@ record Manifest(
                 + " (expected "
                 + SCHEMA
                 + " or "
-                + SCHEMA_OF_PATHS
+                + COMPOSITE
                 + ": use the version that wrote it)");
       }
       return JSON.readValue(bytes, Manifest.class);

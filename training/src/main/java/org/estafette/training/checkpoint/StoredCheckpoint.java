@@ -48,6 +48,18 @@ public final class StoredCheckpoint {
     return manifest.files().stream().map(Manifest.FileEntry::name).toList();
   }
 
+  /** Whether it holds several models, in the files of a {@link CompositeFormat}. */
+  public boolean isComposite() {
+    return manifest.schema() == Manifest.COMPOSITE;
+  }
+
+  /** Refuses a checkpoint that {@link #isComposite}. */
+  public void requireOneModel() throws IOException {
+    if (isComposite()) {
+      throw CompositeFormat.of(this).notOneModel(this);
+    }
+  }
+
   /**
    * Fills a vector with the model's parameters.
    *
@@ -63,6 +75,7 @@ public final class StoredCheckpoint {
 
   /** Opens the files with the model's parameters; the caller closes them. */
   public WeightFiles openModel() throws IOException {
+    requireOneModel();
     return WeightFiles.open(folder);
   }
 

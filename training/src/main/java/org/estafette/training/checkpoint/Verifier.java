@@ -28,7 +28,7 @@ final class Verifier {
   private static final long LARGEST_MANIFEST = 256L << 20;
 
   private static final Set<String> WEIGHTS =
-      Set.of(WeightFiles.MODEL, WeightFiles.ADAPTERS, WeightFiles.INDEX, ModuleFiles.INDEX);
+      Set.of(WeightFiles.MODEL, WeightFiles.ADAPTERS, WeightFiles.INDEX);
 
   private final Path folder;
   private final List<Problem> problems = new ArrayList<>();
@@ -51,7 +51,9 @@ final class Verifier {
           problem(entry.name(), e.toString());
         }
       }
-      if (manifest.files().stream().noneMatch(f -> WEIGHTS.contains(f.name()))) {
+      // A composite model is intact even without its extension, so that nothing sets it aside.
+      if (manifest.schema() != Manifest.COMPOSITE
+          && manifest.files().stream().noneMatch(f -> WEIGHTS.contains(f.name()))) {
         problem(Manifest.NAME, "it does not list " + WeightFiles.MODEL);
       }
     }
@@ -196,7 +198,7 @@ final class Verifier {
   private static int crc(Path file) throws IOException {
     CRC32C crc = new CRC32C();
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      int size = (int) Math.clamp(channel.size(), 1, 1 << 20);
+      int size = Math.clamp(channel.size(), 1, 1 << 20);
       ByteBuffer chunk = ByteBuffer.allocateDirect(size);
       while (channel.read(chunk) >= 0) {
         crc.update(chunk.flip());

@@ -120,6 +120,11 @@ public interface Engine extends AutoCloseable {
   /** A new model for validation and samples, which holds no memory for training. */
   LocalScorer newScorer();
 
+  /** A smaller model that it trains inside the full one. */
+  default Optional<Submodel> submodel() {
+    return Optional.empty();
+  }
+
   /** Whether stored weights can stand in for the parameters when the loss is only measured. */
   default boolean isMappable() {
     return false;

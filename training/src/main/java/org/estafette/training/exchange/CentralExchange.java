@@ -208,7 +208,7 @@ public non-sealed class CentralExchange extends Exchange {
   protected Footprint ofCoordinator(NodeFootprint node) {
     RunPlan plan = setup().plan();
     // Even a worker that joins later may train only some of the parameters.
-    boolean partial = setup().model().modular() || EngineKind.innerModel(plan.config()).isPresent();
+    boolean partial = setup().model().modular() || EngineKind.trainsParts(plan.config());
     Footprint server = node.ofServer(node.outerVectors(), partial);
     if (config.server().outer().byAgreement()
         && RuleTraits.of(ConfiguredMethods.outer(config, 1, Precision.FLOAT32)).plain()

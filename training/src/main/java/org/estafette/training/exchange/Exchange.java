@@ -1,5 +1,6 @@
 package org.estafette.training.exchange;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
@@ -72,6 +73,16 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
    * @param served workers of the run if its actor is at this node; otherwise 0
    */
   public abstract PortPlan port(int local, int served);
+
+  /** Empty if the server holds a single model. */
+  public Optional<CompositeModel> composite() {
+    return Optional.empty();
+  }
+
+  /** The keys that the run has set for it, and that have no effect in a simulation. */
+  public List<String> notSimulated() {
+    return List.of();
+  }
 
   /** What it adds to the description of the model, for users: one line for each fact. */
   public Map<String, String> factsOfModel() {

@@ -153,7 +153,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
                       options,
                       !SharedModelKind.of(config).offers(Capability.SINGLE_MODEL)
                           ? 1
-                          : shards, // The router divides it.
+                          : shards, // The extension of a composite model divides it.
                       config.model().context(),
                       config.seed(),
                       ConfiguredMethods.partition(config),

@@ -63,7 +63,7 @@ public final class Feed {
   public Feed(RunPlan plan, Dataset dataset, @Nullable RunData run) {
     this.kind = plan.feed();
     this.ownData = run != null;
-    this.own = ownData && kind instanceof FeedKind; // A round names its path, whoever has the data.
+    this.own = ownData && kind instanceof FeedKind; // An extension's rounds name their shards.
     this.config = plan.config();
     this.dataset = dataset;
     this.queued = queues(plan);
@@ -284,8 +284,8 @@ public final class Feed {
 
   /**
    * Whether the data can be dealt in samples, and not only in whole steps. A curriculum and a
-   * transform work on whole batches, and nobody else knows the samples of a program, of a path or
-   * of a node's own data.
+   * transform work on whole batches, and nobody else knows the samples of a program, of an
+   * extension's feed or of a node's own data.
    */
   public boolean divisible() {
     return (kind == FeedKind.SHARDS || kind == FeedKind.EPOCHS)

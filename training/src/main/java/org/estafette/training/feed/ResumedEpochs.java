@@ -43,7 +43,7 @@ public final class ResumedEpochs {
         && !SharedModelKind.of(before).offers(Capability.SINGLE_MODEL)
         && size > 0
         && !now.isSet("tokens")) {
-      // A run with paths that began with epochs has turned them into tokens.
+      // A run of several models that began with epochs has turned them into tokens.
       long tokens = (long) Math.ceil(now.epochs().of(size) * size);
       return byTokens(now).withDerived("tokens", tokens, "the epochs, times the size of the data");
     }

@@ -46,9 +46,7 @@ public record LeastMemory(WorkerNeed worker) {
    * @throws ConfigException if no worker can fit on this machine
    */
   public void check(RunConfig config) {
-    // With a core, each node decides how much of the model it trains.
-    if (EngineKind.innerModel(config).isPresent()
-        || SAVINGS.stream().anyMatch(key -> typedIn(config, key))) {
+    if (EngineKind.trainsParts(config) || SAVINGS.stream().anyMatch(key -> typedIn(config, key))) {
       return;
     }
     if (EngineChoice.of(config).isLikelyTorch()) {

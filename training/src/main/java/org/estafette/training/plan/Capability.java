@@ -14,7 +14,8 @@ public enum Capability {
   FURTHER_GRADIENTS(Question.ENGINE, "an engine whose optimizer can choose its gradients"),
   ONE_OPTIMIZER(Question.ENGINE, "one optimizer that takes all steps of a round"),
   PUSH_ON_DEVICE(Question.ENGINE, "the whole push on the device"),
-  NEW_MOMENTS(Question.ENGINE, "an optimizer that starts anew when its worker changes its path"),
+  NEW_MOMENTS(
+      Question.ENGINE, "an optimizer that starts anew when its worker changes to another model"),
 
   GIVEN_TARGETS(Question.OBJECTIVE, "a loss on the data's own targets"),
 

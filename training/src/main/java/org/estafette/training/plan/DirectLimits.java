@@ -29,7 +29,7 @@ final class DirectLimits {
     RunConfig config = plan.config();
     ExchangeSection exchange = config.exchange();
     Facts.Model model = plan.facts().model();
-    if (EngineKind.innerModel(config).isPresent() || (model != null && model.modular())) {
+    if (EngineKind.trainsParts(config) || (model != null && model.modular())) {
       return "a model of which workers may train only a part: each parameter is averaged over the"
           + " pushes that have it";
     }

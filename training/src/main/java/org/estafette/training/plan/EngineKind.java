@@ -15,8 +15,6 @@ import static org.estafette.training.plan.Question.ENGINE;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import org.estafette.algorithm.model.CoreSize;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.Processors;
@@ -106,8 +104,8 @@ public enum EngineKind implements Choice {
     return asked.isEmpty() ? List.of(JAVA) : asked;
   }
 
-  /** The size of a smaller model that the run's engine trains inside the full one. */
-  public static Optional<CoreSize> innerModel(RunConfig config) {
-    return Extensions.first(PlanExtension.class, extension -> extension.innerModel(config));
+  /** See {@link PlanExtension#trainsParts}. */
+  public static boolean trainsParts(RunConfig config) {
+    return Extensions.all(PlanExtension.class).stream().anyMatch(e -> e.trainsParts(config));
   }
 }

@@ -19,7 +19,7 @@ public record Facts(Set<Circumstance> circumstances, @Nullable Data data, @Nulla
 
   /**
    * @param preferences whether it is pairs of a chosen and a rejected answer
-   * @param documents whether it is made of documents, which a router can divide
+   * @param documents whether it is made of documents
    */
   public record Data(boolean preferences, boolean documents) {}
 

@@ -2,7 +2,6 @@ package org.estafette.training.plan;
 
 import java.util.List;
 import java.util.Optional;
-import org.estafette.algorithm.model.CoreSize;
 import org.estafette.training.config.RunConfig;
 
 /** The choices that an extension adds to the planner's. It is found as a service. */
@@ -20,9 +19,17 @@ public interface PlanExtension {
     return List.of();
   }
 
-  /** The size of a smaller model that the run trains inside the full one. */
-  default Optional<CoreSize> innerModel(RunConfig config) {
-    return Optional.empty();
+  /** Whether each node decides how much of the model its workers train. */
+  default boolean trainsParts(RunConfig config) {
+    return false;
+  }
+
+  /** Refuses an option that needs a single model, if the run has several. */
+  default void requireSingleModel(RunConfig config, String option) {}
+
+  /** The options without which {@code checkpoint export} writes no model of such a run. */
+  default List<String> exportOptions(RunConfig config) {
+    return List.of();
   }
 
   /** What the user of a node can do if no worker fits into its memory, as an order. */

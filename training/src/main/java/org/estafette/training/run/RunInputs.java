@@ -3,8 +3,8 @@ package org.estafette.training.run;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Documents;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.data.Routing;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.stream.StreamedCorpus;
@@ -113,7 +113,7 @@ public final class RunInputs implements AutoCloseable {
       SettledData read = use.read(config, new Datasets(facts, progress, once));
       Dataset dataset = read.dataset();
       VocabularyCheck.check(read.config(), dataset, once);
-      facts = facts.with(new Facts.Data(Feed.isPreferences(dataset), Routing.supports(dataset)));
+      facts = facts.with(new Facts.Data(Feed.isPreferences(dataset), Documents.areIn(dataset)));
       Planner.plan(read.config(), facts);
       SettledData data =
           use instanceof DataUse.New ? extended(begun(read, once), true) : extended(read, false);

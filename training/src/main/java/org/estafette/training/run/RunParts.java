@@ -16,7 +16,6 @@ import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.exchange.Exchange;
-import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.exchange.Protection;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.StepBudget;
@@ -126,11 +125,6 @@ public record RunParts(
   /** Whether this machine cannot compute the model, so that a node has to validate for it. */
   public boolean nodesValidate() {
     return !engine.scores() && plan.engine() != EngineKind.SCRIPT;
-  }
-
-  /** The model's paths, each of which has its layout; empty if it has none. */
-  public Optional<ModuleExchange> paths() {
-    return exchange instanceof ModuleExchange mixture ? Optional.of(mixture) : Optional.empty();
   }
 
   /** A part of an extension, which is made when it is first asked for. It is not closed. */

@@ -18,7 +18,6 @@ import java.util.function.Supplier;
 import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.outer.AveragingOuter;
-import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.server.OpenSteps;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
@@ -31,13 +30,13 @@ import org.estafette.simulation.SimulationState;
 import org.estafette.training.checkpoint.Checkpoint;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.checkpoint.CheckpointStore;
-import org.estafette.training.checkpoint.ModuleFiles;
+import org.estafette.training.checkpoint.CompositeFormat;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.checkpoint.VectorDigests;
 import org.estafette.training.checkpoint.Verification;
 import org.estafette.training.checkpoint.WriteGuard;
-import org.estafette.training.exchange.ModuleExchange;
+import org.estafette.training.exchange.CompositeModel;
 import org.estafette.training.exchange.OptimizerSnapshot;
 import org.estafette.training.exchange.Protection;
 import org.estafette.training.fault.CrashInjection;
@@ -73,7 +72,7 @@ public final class StateCheckpoints {
   private final CheckpointStore store;
   private final Layout layout;
   private final SavedModel model;
-  private final @Nullable ModuleExchange paths;
+  private final @Nullable CompositeModel composite;
   private final String run;
   private final Protection privacy;
   private final CheckpointPlace place;
@@ -81,7 +80,7 @@ public final class StateCheckpoints {
   private final Optional<SavedOptimizer> inner;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
 
-  /** Modules have no digests, but are those of this checkpoint while they have its version. */
+  /** A composite model has no digests, but is that of this checkpoint while it has its version. */
   private volatile @Nullable Path resumedFrom;
 
   private volatile long firstRun;
@@ -114,7 +113,7 @@ public final class StateCheckpoints {
     this.store = new CheckpointStore(folder, keep);
     this.layout = parts.model().layout();
     this.model = parts.model().saved();
-    this.paths = parts.paths().orElse(null);
+    this.composite = parts.exchange().composite().orElse(null);
     this.run = run;
     this.privacy = parts.privacy();
     this.place = new CheckpointPlace(parts.config(), parts.feed());
@@ -232,14 +231,14 @@ public final class StateCheckpoints {
         files);
   }
 
-  /** The same for a model with paths. */
+  /** The same for a composite model. */
   public StoredCheckpoint writeBest(
-      Modules modules, long version, long tokens, Map<String, byte[]> files) throws IOException {
-    return writeBest(withModules(Checkpoint.builder(run, version), modules), tokens, files);
+      ModelState state, long version, long tokens, Map<String, byte[]> files) throws IOException {
+    return writeBest(withComposite(Checkpoint.builder(run, version), state), tokens, files);
   }
 
-  private Checkpoint.Builder withModules(Checkpoint.Builder b, Modules modules) {
-    return b.paths(modules, Objects.requireNonNull(paths).router(), model.names());
+  private Checkpoint.Builder withComposite(Checkpoint.Builder b, ModelState state) {
+    return b.composite(Objects.requireNonNull(composite).writer(state), model.names());
   }
 
   private StoredCheckpoint writeBest(Checkpoint.Builder b, long tokens, Map<String, byte[]> files)
@@ -435,8 +434,8 @@ public final class StateCheckpoints {
             b.vector(name, layout, vector);
           }
         });
-    if (state.model() instanceof Modules modules) {
-      withModules(b, modules);
+    if (state.model() != null) {
+      withComposite(b, state.model());
     }
     describeModel(b);
     scriptFiles.addTo(b);
@@ -498,7 +497,7 @@ public final class StateCheckpoints {
   public ServerState read(StoredCheckpoint checkpoint) throws IOException {
     Scalars s = scalars(checkpoint);
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
-    ModelState modules = modules(checkpoint);
+    ModelState held = composite(checkpoint, composite, model);
     resumedFrom = checkpoint.folder();
     for (Object name : vectorNames(checkpoint)) {
       FlatVector vector = Float32Vector.allocate(layout.length());
@@ -518,7 +517,7 @@ public final class StateCheckpoints {
     if (inner.isPresent()) {
       inner.get().read(checkpoint, s.localSteps());
     }
-    return place.renumbered(checkpoint, state(s, vectors, modules));
+    return place.renumbered(checkpoint, state(s, vectors, held));
   }
 
   /** The state in a checkpoint as it was saved, without its model. */
@@ -531,7 +530,7 @@ public final class StateCheckpoints {
   }
 
   private static ServerState state(
-      Scalars s, SequencedMap<String, FlatVector> vectors, @Nullable ModelState modules) {
+      Scalars s, SequencedMap<String, FlatVector> vectors, @Nullable ModelState held) {
     return new ServerState(
         s.schema(),
         s.generation(),
@@ -548,47 +547,27 @@ public final class StateCheckpoints {
         vectors,
         s.guard(),
         s.open(),
-        modules,
+        held,
         s.samples());
   }
 
   /**
-   * The modules of a checkpoint, which are read when they are asked for; null without paths.
+   * The composite model in a checkpoint of that run; null if both have a single one.
    *
-   * @throws CheckpointException if only one of the run and the checkpoint has paths
+   * @throws CheckpointException if only one of the two is composite
    */
-  public @Nullable Modules modules(StoredCheckpoint checkpoint) throws IOException {
-    return modules(checkpoint, paths, model);
+  public static @Nullable ModelState composite(StoredCheckpoint checkpoint, RunParts parts)
+      throws IOException {
+    return composite(checkpoint, parts.exchange().composite().orElse(null), parts.model().saved());
   }
 
-  /** The same for a checkpoint of that run. */
-  public static @Nullable Modules modules(StoredCheckpoint checkpoint, RunParts parts)
+  private static @Nullable ModelState composite(
+      StoredCheckpoint checkpoint, @Nullable CompositeModel ofRun, SavedModel model)
       throws IOException {
-    return modules(checkpoint, parts.paths().orElse(null), parts.model().saved());
-  }
-
-  private static @Nullable Modules modules(
-      StoredCheckpoint checkpoint, @Nullable ModuleExchange paths, SavedModel model)
-      throws IOException {
-    if (ModuleFiles.areIn(checkpoint) != (paths != null)) {
-      throw new CheckpointException(
-          checkpoint.folder()
-              + (paths == null ? " has paths, and the run has none" : " has no paths")
-              + " (expected the paths.modules that the run began with); to change them, start a new"
-              + " run with --model");
+    if (ofRun == null && checkpoint.isComposite()) {
+      throw CompositeFormat.of(checkpoint).notOfRun(checkpoint);
     }
-    if (paths == null) {
-      return null;
-    }
-    ModuleFiles files = ModuleFiles.of(checkpoint);
-    Modules modules = files.modules(paths.plan(), model.names());
-    if (!files.router().encode().equals(paths.router().encode())) {
-      throw new CheckpointException(
-          checkpoint.folder()
-              + " was trained with another router, so its paths would get other documents"
-              + " (expected the paths.router that the run began with)");
-    }
-    return modules;
+    return ofRun == null ? null : ofRun.read(checkpoint, model.names());
   }
 
   /** The model parameters in a checkpoint of that model. */
@@ -635,10 +614,10 @@ public final class StateCheckpoints {
       checkpoint.readVector(SIMULATION_VECTOR + i, form, vector);
       vectors.add(prefix(vector, length));
     }
-    Modules modules = modules(checkpoint);
+    ModelState held = composite(checkpoint, composite, model);
     SimulationState state =
         SimulationCodec.read(EarlierFields.complete(checkpoint.file(SIMULATION)), vectors, lease);
-    return state.withServer(state.server().withModel(modules));
+    return state.withServer(state.server().withModel(held));
   }
 
   private static List<?> vectorNames(StoredCheckpoint checkpoint) throws IOException {

@@ -26,12 +26,12 @@ import org.estafette.format.data.chat.ChatData;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.EvaluationSection;
 import org.estafette.training.config.section.RewardsSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.model.ChatSettings;
-import org.estafette.training.plan.Capability;
-import org.estafette.training.plan.SharedModelKind;
+import org.estafette.training.plan.PlanExtension;
 import org.jspecify.annotations.Nullable;
 
 /** The held-out questions of a run's data, and the score by which answers to them are judged. */
@@ -69,11 +69,7 @@ public final class Scoring {
       int most,
       RewardProcess process,
       Consumer<Notice> notices) {
-    if (!SharedModelKind.of(config).offers(Capability.SINGLE_MODEL)) {
-      throw new ConfigException(
-          "--score with --paths (expected one model, such as a path that `checkpoint export --path"
-              + " P` has written)");
-    }
+    Extensions.all(PlanExtension.class).forEach(e -> e.requireSingleModel(config, "--score"));
     if (!(dataset instanceof ExampleDataset examples)) {
       throw noChats();
     }

@@ -8,9 +8,9 @@ import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
-import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.KeyedNoise;
@@ -603,12 +603,12 @@ public final class SimulatedRun implements AutoCloseable {
     }
     long version = monitor.now().version();
     long tokens = monitor.now().tokens();
-    Modules live = parts.paths().isPresent() ? Modules.of(server().state()) : null;
-    try (Modules modules = live == null ? null : live.hold(false)) {
+    ModelState live = parts.exchange().composite().isPresent() ? server().state().model() : null;
+    try (ModelState held = live == null ? null : live.hold(false)) {
       ModelAt model =
-          modules == null
+          held == null
               ? new ModelAt(parameters(), version, tokens)
-              : new ModelAt(modules, version, tokens);
+              : new ModelAt(held, version, tokens);
       monitor.validated(simulator.now(), validator.validate(model, config, sample, last));
     }
   }

@@ -7,21 +7,17 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.ModelState;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.data.RoutedValidation;
 import org.estafette.algorithm.data.StreamedText;
-import org.estafette.algorithm.model.Core;
-import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.path.Modules;
-import org.estafette.algorithm.path.PathScores;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.device.Cancellation;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
-import org.estafette.training.engine.Engine;
-import org.estafette.training.engine.EngineWithCore;
+import org.estafette.training.engine.Submodel;
+import org.estafette.training.exchange.CompositeModel;
+import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,37 +25,32 @@ import org.jspecify.annotations.Nullable;
  * time, but any may {@link #cancel}.
  */
 final class BatchScorer implements AutoCloseable {
-  private final Engine engine;
+  private final RunParts parts;
+  private final Supplier<int[]> prompt;
   private final Supplier<Scorer> scorers;
   private final Dataset dataset;
   private final HeldOutBatches batches;
   private final LossConditions conditions;
   private @Nullable Scorer own;
-  private @Nullable Scorer ofCore;
-  private @Nullable Float32Vector coreParameters;
-  private final int samplePath;
+  private @Nullable Scorer ofSubmodel;
+  private @Nullable Float32Vector gathered;
 
-  /** The path that is loaded, if the model has paths. */
+  /** The parameters that are loaded, if the model is composite. */
   private @Nullable Float32Vector assembled;
 
   private volatile boolean cancelled;
 
   /**
-   * @param samplePath the path that writes samples
+   * @param prompt of the samples, by which a composite model chooses who writes them
    */
   BatchScorer(
-      Engine engine,
-      Supplier<Scorer> scorers,
-      Dataset dataset,
-      HeldOutBatches batches,
-      LossConditions conditions,
-      int samplePath) {
-    this.samplePath = samplePath;
-    this.engine = engine;
+      RunParts parts, Supplier<Scorer> scorers, HeldOutBatches batches, Supplier<int[]> prompt) {
+    this.parts = parts;
+    this.prompt = prompt;
     this.scorers = scorers;
-    this.dataset = dataset;
+    this.dataset = parts.dataset();
     this.batches = batches;
-    this.conditions = conditions;
+    this.conditions = new LossConditions(parts, batches);
   }
 
   /** Its model with these parameters, which must not change while it is used. */
@@ -85,23 +76,20 @@ final class BatchScorer implements AutoCloseable {
     return extend(known, loaded, count);
   }
 
-  /** The score of the model's core on the first {@code count} batches; empty if it has no core. */
-  Map<String, Double> scoreOfCore(ModelAt model, int count) {
-    if (!(engine instanceof EngineWithCore withCore)) {
+  /** The figures of the engine's submodel on the first {@code count} batches; empty without one. */
+  Map<String, Double> scoreOfSubmodel(ModelAt model, int count) {
+    Submodel submodel = parts.engine().submodel().orElse(null);
+    if (submodel == null) {
       return Map.of();
     }
-    Core core = withCore.slices();
     checkCancelled();
-    if (ofCore == null || coreParameters == null) {
-      ofCore = withCore.newCoreScorer();
-      coreParameters = Float32Vector.allocate(core.layout().length());
+    if (ofSubmodel == null || gathered == null) {
+      ofSubmodel = submodel.newScorer();
+      gathered = Float32Vector.allocate(submodel.layout().length());
     }
-    core.gather(model.dense(), coreParameters);
-    ofCore.load(coreParameters);
-    Score score = BatchScore.mean(extend(List.of(), ofCore, count), count);
-    return score.classifies()
-        ? Map.of("core_loss", score.loss(), "core_accuracy", score.accuracy())
-        : Map.of("core_loss", score.loss());
+    submodel.gather(model.dense(), gathered);
+    ofSubmodel.load(gathered);
+    return submodel.figures(BatchScore.mean(extend(List.of(), ofSubmodel, count), count));
   }
 
   private List<BatchScore> extend(List<BatchScore> known, Scorer loaded, int count) {
@@ -114,36 +102,34 @@ final class BatchScorer implements AutoCloseable {
     return scores;
   }
 
-  /** The same for a model that may have paths, each of which scores its own samples. */
+  /** The same for a model that may be composite. */
   List<BatchScore> extend(List<BatchScore> known, ModelAt model, int count, Job first) {
-    Modules modules = model.modules();
-    if (modules == null) {
+    ModelState state = model.composite();
+    if (state == null) {
       return extend(known, model.dense(), count, first);
     }
-    Scorer loaded = load(modules, samplePath);
+    CompositeModel composite = parts.exchange().composite().orElseThrow();
+    if (assembled == null) {
+      assembled = Float32Vector.allocate(parts.model().layout().length());
+    }
+    Float32Vector parameters = assembled;
+    composite.parametersFor(prompt.get(), state, parameters);
+    Scorer loaded = load(parameters);
     first.with(loaded);
-    PathScores measured =
-        PathScores.measure(
+    List<Measurement> measured =
+        composite.measure(
+            state,
             loaded,
-            (RoutedValidation) dataset,
-            (Batch.Tokens) batches.newBatch(),
-            modules.plan().shape().paths(),
-            path -> load(modules, path),
+            batches.newBatch(),
+            parameters,
+            () -> load(parameters),
             known.size(),
             count);
     List<BatchScore> scores = new ArrayList<>(known);
-    for (Measurement m : measured.ofBatches()) {
+    for (Measurement m : measured) {
       scores.add(conditions.score(scores.size(), m));
     }
     return scores;
-  }
-
-  private Scorer load(Modules modules, int path) {
-    if (assembled == null) {
-      assembled = Float32Vector.allocate(modules.plan().path().length());
-    }
-    modules.readPath(path, assembled);
-    return load(assembled);
   }
 
   /** Long work with these parameters, which {@link #cancel} ends early. */
@@ -209,9 +195,9 @@ final class BatchScorer implements AutoCloseable {
       own.close();
       own = null;
     }
-    if (ofCore != null) {
-      ofCore.close();
-      ofCore = null;
+    if (ofSubmodel != null) {
+      ofSubmodel.close();
+      ofSubmodel = null;
     }
   }
 }

@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.estafette.algorithm.path.Modules;
+import org.estafette.algorithm.ModelState;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.migration.EarlierFields;
 import org.estafette.training.record.RunFolder;
@@ -62,9 +62,9 @@ record BestModel(
       files.put(ESTIMATED, Json.LINES.writeValueAsBytes(true));
     }
     return new BestModel(
-        model.modules() == null
+        model.composite() == null
             ? checkpoints.writeBest(model.dense(), model.version(), model.tokens(), files)
-            : checkpoints.writeBest(model.modules(), model.version(), model.tokens(), files),
+            : checkpoints.writeBest(model.composite(), model.version(), model.tokens(), files),
         scores,
         task,
         estimated);
@@ -99,13 +99,13 @@ record BestModel(
 
   ModelAt read(RunParts parts) {
     try {
-      Modules modules = StateCheckpoints.modules(checkpoint, parts);
-      return modules == null
+      ModelState composite = StateCheckpoints.composite(checkpoint, parts);
+      return composite == null
           ? new ModelAt(
               StateCheckpoints.parameters(checkpoint, parts.model()),
               checkpoint.version(),
               tokens())
-          : new ModelAt(modules, checkpoint.version(), tokens());
+          : new ModelAt(composite, checkpoint.version(), tokens());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,9 +1,9 @@
 package org.estafette.training.validation;
 
 import java.util.List;
+import org.estafette.algorithm.data.Documents;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.Examples;
-import org.estafette.algorithm.data.Routing;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.tokenizer.ChatTurns;
@@ -43,7 +43,7 @@ final class ChosenQuestion {
     int start = example.answerStart();
     this.tokenizer = tokenizer;
     this.prompt = example.tokens(0, start);
-    this.firstPrompt = Routing.prompt(example);
+    this.firstPrompt = Documents.prompt(example);
     this.parser = new AnswerParser(tokenizer);
     this.expected = parser.untilStop(example.tokens(start, end));
     int stop = start + expected.length;

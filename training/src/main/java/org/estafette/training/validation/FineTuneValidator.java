@@ -168,7 +168,7 @@ final class FineTuneValidator implements Validator {
               List<BatchScore> own = scorer.extend(List.of(), now, count, job);
               keepIfBest(now, own, plan.curve(), last);
               completeUntrained(count);
-              ofCore = scorer.scoreOfCore(now, count);
+              ofCore = scorer.scoreOfSubmodel(now, count);
               if (last && task.isWanted()) {
                 task.measureFinal(now.dense());
               }
@@ -201,7 +201,7 @@ final class FineTuneValidator implements Validator {
 
   private List<BatchScore> extend(BestModel saved, int count) {
     ModelAt read = saved.read(parts);
-    return read.modules() == null
+    return read.composite() == null
         ? extend(saved.scores(), read.dense(), count)
         : scorer.extend(saved.scores(), read, count, BatchScorer.Job.NONE);
   }

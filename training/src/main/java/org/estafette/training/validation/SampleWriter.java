@@ -44,7 +44,7 @@ final class SampleWriter {
     return data instanceof ExampleDataset && ChatTokenizer.hasTemplate(data.tokenizer());
   }
 
-  /** The tokens by which the samples are routed to a path. */
+  /** The tokens with which the samples begin. */
   int[] prompt() {
     return question == null ? new int[0] : question.firstPrompt();
   }

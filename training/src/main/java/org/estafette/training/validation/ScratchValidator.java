@@ -97,10 +97,10 @@ final class ScratchValidator implements Validator {
   private Validation measure(ModelAt model, RunConfig config, boolean sample) {
     int tokens = sample ? config.output().evaluation().sample() : 0;
     int batches = config.output().evaluation().batches();
-    if (model.modules() == null && !scorer.hasSources()) {
+    if (model.composite() == null && !scorer.hasSources()) {
       Scorer loaded = scorer.load(model.dense());
       return validation(loaded.score(batches), samples.write(loaded, tokens, tokens, false))
-          .withExtras(scorer.scoreOfCore(model, Math.min(batches, scorer.batches())));
+          .withExtras(scorer.scoreOfSubmodel(model, Math.min(batches, scorer.batches())));
     }
     AtomicReference<@Nullable String> text = new AtomicReference<>();
     int count = Math.min(batches, scorer.batches());
@@ -111,7 +111,7 @@ final class ScratchValidator implements Validator {
             count,
             loaded -> text.set(samples.write(loaded, tokens, tokens, false)));
     return validation(BatchScore.mean(scores, count), text.get())
-        .withExtras(scorer.scoreOfCore(model, count))
+        .withExtras(scorer.scoreOfSubmodel(model, count))
         .withSources(scorer.bySource(scores));
   }
 

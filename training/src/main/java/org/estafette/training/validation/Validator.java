@@ -38,15 +38,7 @@ public interface Validator extends AutoCloseable {
     HeldOutBatches batches = new HeldOutBatches(parts.dataset(), config.model().stepBatch());
     boolean secret = checkpoints == null || checkpoints.ofPrivateRun();
     SampleWriter samples = new SampleWriter(config, parts.dataset(), secret, time);
-    int samplePath = parts.paths().map(paths -> paths.router().route(samples.prompt())).orElse(0);
-    BatchScorer scorer =
-        new BatchScorer(
-            parts.engine(),
-            scorers,
-            parts.dataset(),
-            batches,
-            new LossConditions(parts, batches),
-            samplePath);
+    BatchScorer scorer = new BatchScorer(parts, scorers, batches, samples::prompt);
     if (checkpoints != null && Objective.measure(config) == Measure.SCORE) {
       return new ScoreValidator(parts, checkpoints, scorer, time, timed);
     }

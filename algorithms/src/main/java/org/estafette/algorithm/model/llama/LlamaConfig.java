@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.estafette.algorithm.model.CoreSize;
 import org.estafette.algorithm.model.DecoderConfig;
 import org.estafette.algorithm.model.FrozenProducts.Matrices;
 import org.estafette.algorithm.model.TextLimits;
@@ -200,22 +199,6 @@ public record LlamaConfig(
         attention.headWidth,
         attention.keyHeads,
         windows.get(layer));
-  }
-
-  @Override
-  public LlamaConfig core(CoreSize size) {
-    int layers = size.layersOf(layers());
-    return new LlamaConfig(
-        vocabulary,
-        width,
-        size.unitsOf(inner),
-        attention,
-        windows.subList(0, layers),
-        rotations.subList(0, layers),
-        epsilon,
-        innerBias,
-        tied,
-        variant);
   }
 
   @Override

@@ -3,7 +3,6 @@ package org.estafette.extension.cores;
 import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Optional;
-import org.estafette.algorithm.model.CoreSize;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionProvider;
@@ -63,8 +62,8 @@ public final class CoreRuns implements SectionProvider, RuleProvider, PlanExtens
   }
 
   @Override
-  public Optional<CoreSize> innerModel(RunConfig config) {
-    return CoreSection.of(config).size();
+  public boolean trainsParts(RunConfig config) {
+    return CoreSection.of(config).enabled();
   }
 
   @Override

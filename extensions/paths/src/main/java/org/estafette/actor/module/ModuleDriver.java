@@ -29,7 +29,6 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.training.checkpoint.StoredCheckpoint;
-import org.estafette.training.exchange.ModuleExchange;
 import org.estafette.training.feature.paths.PathExchange;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
@@ -77,7 +76,7 @@ public final class ModuleDriver implements ModelSource {
   private final TimerScheduler<ServerMessage> timers;
   private final PausableTimers<ServerMessage> pausable;
   private final RunActor.Setup setup;
-  private final ModuleExchange exchange;
+  private final PathExchange exchange;
   private final WorkerRegistry workers;
   private final Run run;
   private final ModuleServers servers;
@@ -164,8 +163,15 @@ public final class ModuleDriver implements ModelSource {
     setup.log().live().awaiting("sending the modules to their servers");
     ModuleStore store = map.open().get();
     ServerState from = waiting.from();
-    return new Filling(
-        from, inBackground(() -> ServerDriver.onModules(setup, exchange, from, store)));
+    return new Filling(from, inBackground(() -> filled(store, from)));
+  }
+
+  /** A server that has filled the store with its modules; a new one if there is no state. */
+  private Server filled(ModuleStore store, @Nullable ServerState resume) {
+    long number = setup.start().run();
+    return resume == null
+        ? exchange.filledServer(number, setup.parts().model().initialParameters(), store)
+        : ServerDriver.restored(setup, resume, empty -> exchange.newServer(number, empty, store));
   }
 
   private void await(String what) {

@@ -9,6 +9,7 @@ import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.rule.Draft;
 import org.estafette.training.config.rule.RuleProvider;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feature.paths.PathChoice;
 import org.estafette.training.feature.paths.PathsSection;
 import org.estafette.training.plan.Choice;
@@ -69,5 +70,20 @@ public final class PathKeys implements SectionProvider, RuleProvider, PlanExtens
             "guard.outliers",
             "no --paths, whose pushes differ by design",
             c -> !PathsSection.of(c).enabled()));
+  }
+
+  @Override
+  public void requireSingleModel(RunConfig config, String option) {
+    if (PathsSection.of(config).enabled()) {
+      throw new ConfigException(
+          option
+              + " with --paths (expected one model, such as a path that `checkpoint export --path"
+              + " P` has written)");
+    }
+  }
+
+  @Override
+  public List<String> exportOptions(RunConfig config) {
+    return PathsSection.of(config).enabled() ? List.of("--path", "0") : List.of();
   }
 }

@@ -17,6 +17,7 @@ import org.estafette.algorithm.train.Sgd;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.algorithm.train.core.AlternatingTrainer;
+import org.estafette.algorithm.train.core.Cores;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.lab.experiment.Experiment.Effort;
@@ -69,11 +70,11 @@ public final class CoreClaims implements ModelClaims {
     RowDataset data = MixtureTask.localMethods(3, seed).dataset(1, Partition.named("iid", 1), seed);
     try (Device device = Devices.open("cpu")) {
       Mlp model = new Mlp(device, FULL, BATCH);
-      Core slices = model.slices(SIZE);
+      Core slices = Cores.slices(model, SIZE);
       Float32Vector start = Float32Vector.allocate(FULL.layout().length());
       model.initialize(start, seed);
       DeviceTrainer full = trainer(device, model, data);
-      DeviceTrainer core = trainer(device, model.core(SIZE), data);
+      DeviceTrainer core = trainer(device, Cores.of(model, SIZE), data);
       try (LocalTrainer inTurn = new AlternatingTrainer(device, slices, full, core)) {
         Float32Vector both = trained(inTurn, start, 2 * STEPS);
         Float32Vector fullAlone = trained(full, start, STEPS);

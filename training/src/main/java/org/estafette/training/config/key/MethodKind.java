@@ -153,7 +153,7 @@ public final class MethodKind<P extends MethodProvider> {
   public static final Methods<MailboxProvider> MAILBOXES = Methods.of(MailboxProvider.class);
 
   /** The kinds of the core; {@code DeclaredKeys.KINDS} has those of extensions too. */
-  public static final List<MethodKind<?>> OF_CORE =
+  public static final List<MethodKind<?>> BUILT_IN =
       List.of(
           OUTER,
           AGGREGATION,
@@ -196,6 +196,7 @@ public final class MethodKind<P extends MethodProvider> {
   }
 
   @SafeVarargs
+  @SuppressWarnings("varargs") // List.of only copies the array.
   private MethodKind(
       String key, Class<P> type, Methods<P> methods, Alternative<?, P>... alternatives) {
     this.key = key;

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /** All keys that sections and methods declare, and what their declarations allow. */
 public final class DeclaredKeys {
-  private static final Keys OF_CORE =
+  private static final Keys BUILT_IN =
       new Keys()
           .add(RunKeys.NAME, RunKeys.SEED, RunKeys.STRATEGY)
           .section(RunKeys.STRATEGY_OPTIONS, "For a strategy of your own.")
@@ -89,7 +89,7 @@ public final class DeclaredKeys {
   /** All kinds of methods. */
   public static final List<MethodKind<?>> KINDS =
       Stream.concat(
-              MethodKind.OF_CORE.stream(),
+              MethodKind.BUILT_IN.stream(),
               Extensions.all(SectionProvider.class).stream()
                   .flatMap(extension -> extension.kinds().stream()))
           .toList();
@@ -97,14 +97,14 @@ public final class DeclaredKeys {
   private DeclaredKeys() {}
 
   private static Keys withExtensions() {
-    Keys all = new Keys().include(OF_CORE);
+    Keys all = new Keys().include(BUILT_IN);
     Extensions.all(SectionProvider.class).forEach(extension -> all.include(extension.keys()));
     return all;
   }
 
   /** Whether only an extension declares that key or section. */
   public static boolean isOfExtension(String path) {
-    return OF_SECTIONS.has(path) && !OF_CORE.has(path);
+    return OF_SECTIONS.has(path) && !BUILT_IN.has(path);
   }
 
   /**

@@ -4,12 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.model.Core;
 import org.estafette.algorithm.model.CoreSize;
-import org.estafette.algorithm.model.HasCore;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.FrozenModels;
 import org.estafette.algorithm.model.lora.LoraLayout;
@@ -18,16 +19,19 @@ import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.core.AlternatingTrainer;
 import org.estafette.algorithm.train.core.CoreTrainer;
+import org.estafette.algorithm.train.core.Cores;
 import org.estafette.device.Device;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
+import org.estafette.memory.Layout;
 import org.estafette.memory.Pages;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.engine.EngineWithCore;
 import org.estafette.training.engine.JavaEngine;
 import org.estafette.training.engine.JavaModels;
+import org.estafette.training.engine.Submodel;
 import org.estafette.training.feature.core.CoreSection.Training;
 import org.estafette.training.model.ConfiguredModel;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * The built-in engine for a model with a core, which workers train beside the full model or in its
  * place. With adapters, the core has those of its own layers.
  */
-public final class CoreEngine extends JavaEngine implements EngineWithCore {
+public final class CoreEngine extends JavaEngine {
   private final Setup setup;
   private final RunConfig config;
   private final CoreSize size;
@@ -75,20 +79,20 @@ public final class CoreEngine extends JavaEngine implements EngineWithCore {
   private Core slicesOfPlain() {
     TextLimits limits = ConfiguredModel.limits(config.model(), setup.size().context(), false);
     try (Model model = setup.model().plain(setup.devices().of(0), limits)) {
-      if (!(model instanceof HasCore whole)) {
+      if (!Cores.areIn(model)) {
         throw new ConfigException(
             "a core model with model.kind = "
                 + config.model().kind().name()
                 + ", which has none (expected mlp, gpt, llama, a model of --model, or a class that"
                 + " implements HasCore)");
       }
-      return whole.slices(size);
+      return Cores.slices(model, size);
     }
   }
 
   private Model create(Device on, TextLimits limits, ConfiguredModel.Weights weights) {
     try (Model full = setup.model().plain(on, limits)) {
-      Model core = ((HasCore) full).core(size);
+      Model core = Cores.of(full, size);
       return adapters == null
           ? core
           : FrozenModels.adapted(
@@ -96,14 +100,42 @@ public final class CoreEngine extends JavaEngine implements EngineWithCore {
     }
   }
 
-  @Override
+  /** Where the core's parameters lie among those that the run trains. */
   public Core slices() {
     return trained;
   }
 
-  @Override
+  /** A new scorer of the core, which takes the core's parameters. */
   public DeviceValidator newCoreScorer() {
     return newScorer(submodels);
+  }
+
+  @Override
+  public Optional<Submodel> submodel() {
+    return Optional.of(
+        new Submodel() {
+          @Override
+          public Layout layout() {
+            return trained.layout();
+          }
+
+          @Override
+          public void gather(FlatVector all, FlatVector own) {
+            trained.gather(all, own);
+          }
+
+          @Override
+          public DeviceValidator newScorer() {
+            return newCoreScorer();
+          }
+
+          @Override
+          public Map<String, Double> figures(Score score) {
+            return score.classifies()
+                ? Map.of("core_loss", score.loss(), "core_accuracy", score.accuracy())
+                : Map.of("core_loss", score.loss());
+          }
+        });
   }
 
   @Override

@@ -12,6 +12,7 @@ import org.estafette.algorithm.model.Core;
 import org.estafette.algorithm.model.CoreSize;
 import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
+import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.LearningRate;
@@ -40,7 +41,7 @@ class CoreTrainersTest {
   private final Dataset data =
       new MixtureTask(6, 3, 1, 1.6, 0.5, 300, 60, MixtureTask.Validation.HELD_OUT, 1)
           .dataset(1, Partition.named("iid", 1), 1);
-  private final Core core = model().slices(SIZE);
+  private final Core core = Cores.slices(model(), SIZE);
   private final Float32Vector start = Float32Vector.allocate(CONFIG.layout().length());
 
   @BeforeEach
@@ -52,7 +53,7 @@ class CoreTrainersTest {
     return new Mlp(device, CONFIG, BATCH);
   }
 
-  private DeviceTrainer trainer(Mlp model, int stepsPerRound) {
+  private DeviceTrainer trainer(Model model, int stepsPerRound) {
     LearningRate rate = LearningRate.constant(0.01);
     TrainerOptions options =
         new TrainerOptions(AdamW.withDefaults(0.1), rate, 1, false, stepsPerRound, null);
@@ -65,7 +66,7 @@ class CoreTrainersTest {
             device,
             core,
             trainer(model(), stepsPerRound),
-            trainer(model().core(SIZE), stepsPerRound));
+            trainer(Cores.of(model(), SIZE), stepsPerRound));
     trainer.load(start);
     return trainer;
   }
@@ -178,8 +179,8 @@ class CoreTrainersTest {
 
   @Test
   void aWeakWorkerShouldPushWhatTheCoreLearnsAsAModelOfItsOwn() {
-    try (LocalTrainer weak = new CoreTrainer(core, trainer(model().core(SIZE), 0));
-        LocalTrainer alone = trainer(model().core(SIZE), 0)) {
+    try (LocalTrainer weak = new CoreTrainer(core, trainer(Cores.of(model(), SIZE), 0));
+        LocalTrainer alone = trainer(Cores.of(model(), SIZE), 0)) {
       weak.load(start);
       alone.load(core.cutFrom(start));
       Float32Vector used = Float32Vector.allocate(start.length());

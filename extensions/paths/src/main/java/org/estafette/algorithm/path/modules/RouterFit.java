@@ -49,7 +49,7 @@ public final class RouterFit {
   /**
    * The router for this data.
    *
-   * @param data with one shard, which {@link Routing#supports}
+   * @param data with one shard, which consists of documents
    * @param context tokens of a sequence
    * @throws IllegalArgumentException if there are fewer documents than paths
    */

@@ -2,11 +2,11 @@ package org.estafette.training.feature.paths;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.path.ModuleStore;
-import org.estafette.algorithm.path.PathPlan;
-import org.estafette.algorithm.path.Router;
 import org.estafette.algorithm.path.modules.PathModel;
 import org.estafette.algorithm.path.modules.PathWorker;
 import org.estafette.algorithm.path.modules.SharedModules;
@@ -20,14 +20,14 @@ import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.CentralExchange;
-import org.estafette.training.exchange.ModuleExchange;
+import org.estafette.training.exchange.CompositeModel;
 import org.estafette.training.exchange.NodeFootprint;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.feed.Feed;
 import org.jspecify.annotations.Nullable;
 
 /** Updates meet in the modules of a mixture of paths, at the coordinator or at module servers. */
-public final class PathExchange extends CentralExchange implements ModuleExchange {
+public final class PathExchange extends CentralExchange {
   private final RunConfig config;
   private final ConfiguredPaths paths;
 
@@ -46,21 +46,21 @@ public final class PathExchange extends CentralExchange implements ModuleExchang
   }
 
   @Override
-  public PathPlan plan() {
-    return paths.plan();
+  public Optional<CompositeModel> composite() {
+    return Optional.of(new PathComposite(paths, setup().feed().dataset()));
   }
 
   @Override
-  public Router router() {
-    return paths.router();
+  public List<String> notSimulated() {
+    return servers() > 0 ? List.of("paths.servers") : List.of();
   }
 
-  @Override
+  /** The module servers that a real run has; 0 if the coordinator holds the modules. */
   public int servers() {
     return PathsSection.of(config).servers();
   }
 
-  @Override
+  /** How long a lost module server is awaited. */
   public Duration patience() {
     return PathsSection.of(config).patience();
   }
@@ -70,12 +70,17 @@ public final class PathExchange extends CentralExchange implements ModuleExchang
     return newServer(run, initial, paths.newStore());
   }
 
-  @Override
+  /**
+   * The server of run {@code run}.
+   *
+   * @param initial what every path begins with, unless the server is restored
+   * @param store holds the modules, and is closed with the server
+   */
   public Server newServer(long run, Float32Vector initial, ModuleStore store) {
     return newServer(run, initial, newModel(store));
   }
 
-  @Override
+  /** The same for a new run, but it fills the store now, instead of when it is started. */
   public Server filledServer(long run, Float32Vector initial, ModuleStore store) {
     PathModel model = newModel(store);
     model.start(initial);

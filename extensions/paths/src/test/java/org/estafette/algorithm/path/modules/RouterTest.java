@@ -13,6 +13,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Documents;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
@@ -66,7 +67,7 @@ class RouterTest {
     SplittableRandom random = new SplittableRandom(2);
     List<Integer> paths = new ArrayList<>();
     for (int i = 0; i < 80; i++) {
-      paths.add(router.route(Routing.prompt(chat(i % 4, random))));
+      paths.add(router.route(Documents.prompt(chat(i % 4, random))));
       assertThat(paths.getLast()).isEqualTo(paths.get(i % 4));
     }
     assertThat(paths.subList(0, 4)).containsExactlyInAnyOrder(0, 1, 2, 3);

@@ -1,4 +1,4 @@
-package org.estafette.cli.model;
+package org.estafette.extension.paths;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,35 +6,59 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.actor.session.StoredModel;
+import org.estafette.cli.model.ModelPart;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
-import org.estafette.training.checkpoint.ModuleFiles;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.feature.paths.ModuleFiles;
+import org.estafette.training.feature.paths.PathFormat;
 import org.jspecify.annotations.Nullable;
 
 /** The paths of a checkpoint, each as an ordinary model in a temporary folder. */
-final class StoredPaths implements AutoCloseable {
+final class StoredPaths implements ModelPart {
+  /** What a command does without {@code --path}. */
+  enum Unchosen {
+    REFUSE,
+    ROUTE
+  }
+
   private final StoredCheckpoint checkpoint;
   private final ModuleFiles modules;
+  private final @Nullable Path base;
+  private final @Nullable Integer chosen;
+  private final Unchosen unchosen;
   private final Map<Integer, Path> folders = new HashMap<>();
 
-  private StoredPaths(StoredCheckpoint checkpoint) throws IOException {
+  private StoredPaths(
+      StoredCheckpoint checkpoint, @Nullable Path base, @Nullable Integer chosen, Unchosen unchosen)
+      throws IOException {
+    this.base = base;
+    this.chosen = chosen;
+    this.unchosen = unchosen;
     this.checkpoint = checkpoint;
     this.modules = ModuleFiles.of(checkpoint);
   }
 
   /**
-   * The paths of a checkpoint, or of a run's newest; null for any other model.
+   * The paths of a checkpoint, or of a run's newest; empty for any other model.
    *
    * @param wanted the value of {@code --path}; null if it is not given
    * @throws ConfigException if the model has no such path
    */
-  static @Nullable StoredPaths find(Path model, @Nullable Integer wanted) throws IOException {
-    StoredPaths paths = mayBeIn(model) ? new StoredPaths(CheckpointLocator.open(model)) : null;
+  static Optional<ModelPart> find(
+      Path model, @Nullable Path base, @Nullable Integer wanted, Unchosen unchosen)
+      throws IOException {
+    StoredPaths paths =
+        mayBeIn(model)
+            ? new StoredPaths(CheckpointLocator.open(model), base, wanted, unchosen)
+            : null;
     if (wanted != null && paths == null) {
       throw new ConfigException(
           "--path with "
@@ -44,7 +68,7 @@ final class StoredPaths implements AutoCloseable {
     if (wanted != null && paths != null && (wanted < 0 || wanted >= paths.count())) {
       throw new ConfigException("--path " + wanted + " (expected " + paths.range() + ")");
     }
-    return paths;
+    return Optional.ofNullable(paths);
   }
 
   /** Looks only at names, so that an ordinary checkpoint is not verified twice. */
@@ -63,26 +87,41 @@ final class StoredPaths implements AutoCloseable {
     return "0 to " + (count() - 1);
   }
 
-  int count() {
+  private int count() {
     return modules.shape().paths();
   }
 
-  /** The path of a document that begins with these tokens. */
-  int route(int[] tokens) {
-    return modules.router().route(tokens);
+  @Override
+  public String name() {
+    return "path " + chosen;
   }
 
-  /** The error for a command that was not told which path to take. */
-  ConfigException noneChosen() throws IOException {
-    return StoredModel.notOneModel(checkpoint);
+  @Override
+  public ModelFolder open() throws IOException {
+    if (chosen == null && unchosen == Unchosen.REFUSE) {
+      throw new PathFormat().notOneModel(checkpoint);
+    }
+    // All paths have the same tokenizer and architecture.
+    return open(chosen == null ? 0 : chosen);
   }
 
-  /**
-   * A path's model, which can be read until this object is closed.
-   *
-   * @param base the value of {@code --base}; null if it is not given
-   */
-  ModelFolder open(int path, @Nullable Path base) throws IOException {
+  @Override
+  public Optional<Function<int[], ModelFolder>> byPrompt() {
+    return Optional.of(this::openFor);
+  }
+
+  private ModelFolder openFor(int[] prompt) {
+    int number = chosen != null ? chosen : modules.router().route(prompt);
+    System.err.println(
+        "  path      "
+            + number
+            + " of "
+            + count()
+            + (chosen != null ? "" : ", chosen by the router"));
+    return Uncheck.get(() -> open(number));
+  }
+
+  private ModelFolder open(int path) throws IOException {
     Path folder = folders.get(path);
     if (folder == null) {
       folder = Files.createTempDirectory("estafette-path-");

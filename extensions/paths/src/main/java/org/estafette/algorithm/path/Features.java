@@ -5,7 +5,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.estafette.algorithm.data.Routing;
+import org.estafette.algorithm.data.Documents;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
@@ -21,7 +21,7 @@ public record Features(int[] opening, int prefix, boolean pairs) {
   public static final int COUNT = 512;
 
   /** The limit of the opening and of the prefix. */
-  static final int LONGEST = Routing.READ / 2;
+  static final int LONGEST = Documents.BEGINNING / 2;
 
   private static final long KEY = CounterRandom.key("features of a document");
 

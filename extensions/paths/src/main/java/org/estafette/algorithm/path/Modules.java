@@ -47,6 +47,11 @@ public interface Modules extends ModelState {
   }
 
   @Override
+  default String describe() {
+    return plan().shape().modules() + " modules";
+  }
+
+  @Override
   default void close() {}
 
   /** The modules of a server's state; null if its model has no paths. */

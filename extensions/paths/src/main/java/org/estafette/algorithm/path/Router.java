@@ -4,7 +4,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
-import org.estafette.algorithm.data.Routing;
+import org.estafette.algorithm.data.Documents;
 
 /**
  * Sends a document to the path whose centroid is nearest to the {@link Features} of its beginning.
@@ -101,7 +101,7 @@ public final class Router {
       boolean pairs = in.get() != 0;
       int prefix = within(in.getInt(), 1, Features.LONGEST);
       int passage = within(in.getInt(), 1, Integer.MAX_VALUE);
-      int[] opening = new int[within(in.getInt(), 0, Routing.READ)];
+      int[] opening = new int[within(in.getInt(), 0, Documents.BEGINNING)];
       float[] biases = new float[within(in.getInt(), 1, PathShape.MOST_PATHS)];
       Arrays.setAll(opening, _ -> in.getInt());
       byte[][] centroids = new byte[biases.length][Features.COUNT];

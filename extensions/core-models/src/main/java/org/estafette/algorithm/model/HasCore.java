@@ -1,6 +1,6 @@
 package org.estafette.algorithm.model;
 
-/** A model that contains smaller models of its own family (Mohtashami et al., arXiv 2106.08895). */
+/** A model of a user that contains smaller ones of its family (Mohtashami et al., 2106.08895). */
 public interface HasCore extends Model {
   /**
    * A new model whose tensors are the first rows and columns of this one's that have the same

@@ -14,8 +14,6 @@ import org.estafette.algorithm.random.Permutations;
  * each of which counts as a document.
  */
 public final class Routing {
-  /** The tokens of a document that are looked at. */
-  public static final int READ = 2048;
 
   private static final long SAMPLE_KEY = CounterRandom.key("sample of documents");
 
@@ -28,11 +26,6 @@ public final class Routing {
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Beginning(int[] tokens, int length) {}
-
-  /** Whether the data consists of documents, as the built-in text and chats do. */
-  public static boolean supports(Dataset data) {
-    return data instanceof WindowDataset || data instanceof ExampleDataset;
-  }
 
   /**
    * Up to {@code most} training documents, drawn at random.
@@ -47,7 +40,7 @@ public final class Routing {
       return sample(
           all.size() / sides,
           most,
-          i -> new Beginning(prompt(all.get(i * sides)), all.get(i * sides).length()));
+          i -> new Beginning(Documents.prompt(all.get(i * sides)), all.get(i * sides).length()));
     }
     Passages passages = RoutedText.training((WindowDataset) data, passage);
     return sample(
@@ -71,7 +64,8 @@ public final class Routing {
       Dataset data, int shards, int passage, ToIntFunction<int[]> shardOf) {
     RoutedValidation routed =
         data instanceof ExampleDataset packed
-            ? new ExampleDataset(packed, shards, example -> shardOf.applyAsInt(prompt(example)))
+            ? new ExampleDataset(
+                packed, shards, example -> shardOf.applyAsInt(Documents.prompt(example)))
             : new RoutedText((WindowDataset) data, shards, passage, shardOf);
     int least = data instanceof WindowDataset text ? text.sequenceLength() + 1 : 1;
     for (int shard = 0; shard < shards && data.shardTokens(0) > 0; shard++) {
@@ -88,19 +82,5 @@ public final class Routing {
       }
     }
     return routed;
-  }
-
-  /** The text that was {@linkplain #route routed}; any other data is returned as it is. */
-  public static Dataset unrouted(Dataset data) {
-    return data instanceof RoutedText routed ? routed.text() : data;
-  }
-
-  /** The tokens before the first that counts, or the whole if it has no prompt. */
-  public static int[] prompt(Example example) {
-    int end = 0;
-    while (end < example.length() && !example.counts(end)) {
-      end++;
-    }
-    return example.tokens(0, Math.min(READ, end > 1 ? end : example.length()));
   }
 }

@@ -61,9 +61,9 @@ final class Passages {
     return found >= 0 ? found : -found - 2;
   }
 
-  /** Its first tokens, up to {@link Routing#READ}. */
+  /** Its first tokens, up to {@link Documents#BEGINNING}. */
   int[] beginning(int passage) {
-    int[] tokens = new int[Math.min(Routing.READ, length(passage))];
+    int[] tokens = new int[Math.min(Documents.BEGINNING, length(passage))];
     text.copy(starts[passage], tokens.length, tokens, 0);
     return tokens;
   }

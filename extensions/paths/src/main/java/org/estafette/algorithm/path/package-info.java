@@ -4,7 +4,7 @@
  * path, and a worker trains one path at a time, as an ordinary dense model.
  *
  * <p>Allowed here: the router, and what checkpoints and validations need to read such a model. The
- * extension {@code paths} trains it.
+ * package {@code modules} trains it.
  */
 @NullMarked
 package org.estafette.algorithm.path;

@@ -1,4 +1,4 @@
-package org.estafette.training.checkpoint;
+package org.estafette.training.feature.paths;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -24,6 +24,10 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.platform.Platform;
+import org.estafette.training.checkpoint.CheckpointException;
+import org.estafette.training.checkpoint.CompositeWriter;
+import org.estafette.training.checkpoint.FolderWriter;
+import org.estafette.training.checkpoint.StoredCheckpoint;
 
 /**
  * The modules in a checkpoint of a model with paths. {@code paths.json} describes them, and each
@@ -58,7 +62,7 @@ public final class ModuleFiles {
 
   /** Whether a checkpoint has paths. */
   public static boolean areIn(StoredCheckpoint checkpoint) {
-    return checkpoint.files().contains(INDEX);
+    return checkpoint.isComposite() && checkpoint.files().contains(INDEX);
   }
 
   /** The modules of a checkpoint that has paths. */
@@ -67,8 +71,7 @@ public final class ModuleFiles {
   }
 
   /** Writes one vector at a time, so that no more than that is in memory. */
-  static void write(Checkpoint checkpoint, Modules modules, Router router, FolderWriter out)
-      throws IOException {
+  static void write(Modules modules, Router router, CompositeWriter.Output out) throws IOException {
     PathShape shape = modules.plan().shape();
     for (int module = 0; module < shape.modules(); module++) {
       Layout layout = modules.plan().module(module);
@@ -76,10 +79,7 @@ public final class ModuleFiles {
         FlatVector values = lease.vector();
         for (String vector : modules.vectors()) {
           modules.read(module, vector, values);
-          String file = fileName(shape, module, vector);
-          CheckpointStore.requireFinite(
-              checkpoint, new Checkpoint.NamedVector(file, layout, values));
-          out.tensors(file, new SafetensorsWriter().add(layout, values, checkpoint.modelNames()));
+          out.vector(fileName(shape, module, vector), layout, values);
         }
       }
     }
@@ -89,7 +89,7 @@ public final class ModuleFiles {
             shape.toString(),
             IntStream.range(0, shape.modules()).mapToObj(modules::version).toList(),
             modules.vectors(),
-            checkpoint.modelFile().equals(WeightFiles.ADAPTERS),
+            out.adapters(),
             router.encode()));
   }
 
@@ -175,7 +175,7 @@ public final class ModuleFiles {
    * checkpoint.
    */
   public void writePath(int path, Path folder) throws IOException {
-    FolderWriter out = new FolderWriter(new DurableFiles(CrashPoints.NONE), folder);
+    FolderWriter out = new FolderWriter(folder);
     // Adapters must be in one file, and are small.
     SafetensorsWriter adapters = new SafetensorsWriter().metadata("format", "pt");
     Map<String, String> linked = new LinkedHashMap<>();

@@ -1,4 +1,4 @@
-package org.estafette.format.model;
+package org.estafette.training.feature.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -8,12 +8,13 @@ import java.util.SplittableRandom;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.Core;
 import org.estafette.algorithm.model.CoreSize;
-import org.estafette.algorithm.model.HasCore;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.train.core.Cores;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.Devices;
+import org.estafette.format.model.ModelArchitecture;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.TensorSpec;
 import org.junit.jupiter.api.Test;
@@ -49,10 +50,10 @@ class CoreArchitectureTest {
       }
     }
     try (Device device = Devices.open("cpu");
-        HasCore full = (HasCore) form.create(device, LIMITS);
-        Model trained = full.core(SIZE);
-        Model exported = form.core(SIZE).create(device, LIMITS)) {
-      Core core = full.slices(SIZE);
+        Model full = form.create(device, LIMITS);
+        Model trained = Cores.of(full, SIZE);
+        Model exported = CoreArchitecture.of(form, SIZE).create(device, LIMITS)) {
+      Core core = Cores.slices(full, SIZE);
       Float32Vector part = core.cutFrom(x);
       Float32Vector masked = Float32Vector.allocate(x.length());
       core.scatter(part, masked);
@@ -83,7 +84,7 @@ class CoreArchitectureTest {
         ", \"no_rope_layers\": [1, 0, 1],"
             + " \"layer_types\": [\"full_attention\", \"full_attention\", \"full_attention\"]";
 
-    assertThat(architecture("smollm3", lists).core(SIZE).content())
+    assertThat(CoreArchitecture.of(architecture("smollm3", lists), SIZE).content())
         .containsEntry("num_hidden_layers", 2)
         .containsEntry("intermediate_size", 10)
         .containsEntry("no_rope_layers", List.of(1, 0))

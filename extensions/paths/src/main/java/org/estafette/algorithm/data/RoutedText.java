@@ -40,7 +40,8 @@ final class RoutedText extends WindowDataset implements RoutedValidation {
     }
   }
 
-  WindowDataset text() {
+  @Override
+  public WindowDataset source() {
     return text;
   }
 

@@ -1,13 +1,16 @@
-package org.estafette.cli.model;
+package org.estafette.extension.cores;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.estafette.actor.session.CheckpointLocator;
 import org.estafette.actor.session.StoredModel;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.model.Core;
+import org.estafette.cli.model.ModelPart;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.Transformers;
@@ -23,9 +26,10 @@ import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.estafette.training.engine.EngineWithCore;
+import org.estafette.training.feature.core.CoreArchitecture;
+import org.estafette.training.feature.core.CoreEngine;
+import org.estafette.training.feature.core.CoreSection;
 import org.estafette.training.feed.DataUse;
-import org.estafette.training.plan.EngineKind;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunParts;
@@ -33,8 +37,39 @@ import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /** The core of a run's language model, as an ordinary model in a temporary folder. */
-final class StoredCore implements AutoCloseable {
+final class StoredCore implements ModelPart {
+  private final Path model;
+  private final @Nullable Path base;
   private @Nullable Path temporary;
+
+  private StoredCore(Path model, @Nullable Path base) {
+    this.model = model;
+    this.base = base;
+  }
+
+  /**
+   * @param wanted whether {@code --core} is given
+   */
+  static Optional<ModelPart> find(Path model, @Nullable Path base, boolean wanted) {
+    if (wanted
+        && StoredModel.runConfig(model)
+            .map(ConfigReader::recorded)
+            .filter(run -> !CoreSection.of(run).enabled())
+            .isPresent()) {
+      throw none(model);
+    }
+    return wanted ? Optional.of(new StoredCore(model, base)) : Optional.empty();
+  }
+
+  @Override
+  public String name() {
+    return "the core model";
+  }
+
+  @Override
+  public ModelFolder open() throws IOException {
+    return StoredModel.open(model, base);
+  }
 
   /** The error for {@code --core} with a model that has none. */
   static ConfigException none(Path model) {
@@ -52,28 +87,38 @@ final class StoredCore implements AutoCloseable {
       throw none(checkpoint);
     }
     RunConfig run = ConfigReader.recorded(conf);
-    if (EngineKind.innerModel(run).isEmpty()) {
+    if (!CoreSection.of(run).enabled()) {
       throw none(checkpoint);
     }
     return run;
   }
 
   /** The core of a model that transformers does not know. Its shape may depend on the data. */
-  static ModelExport weightsOf(StoredCheckpoint checkpoint) throws IOException {
+  @Override
+  public Optional<ModelExport> bareWeights() throws IOException {
+    StoredCheckpoint checkpoint =
+        StoredModel.isExternal(model) ? null : CheckpointLocator.open(model);
+    return checkpoint == null || ModelFolder.is(checkpoint.folder())
+        ? Optional.empty()
+        : Optional.of(weightsOf(checkpoint));
+  }
+
+  private static ModelExport weightsOf(StoredCheckpoint checkpoint) throws IOException {
     try (RunParts parts =
         RunBuilder.open(
             runOf(checkpoint.folder()), new DataUse.Measured(false), ReadProgress.NONE, _ -> {})) {
-      Core core = ((EngineWithCore) parts.engine()).slices();
+      Core core = ((CoreEngine) parts.engine()).slices();
       Float32Vector values = core.cutFrom(StateCheckpoints.parameters(checkpoint, parts.model()));
       return new ModelExport(
           core.layout(), values::view, Map.of(), UnaryOperator.identity(), Map.of(), Map.of());
     }
   }
 
-  /** The core of a checkpoint, with adapters merged. It can be read until this object is closed. */
-  ModelFolder of(ModelFolder full) throws IOException {
+  /** The core of a checkpoint, with adapters merged. */
+  @Override
+  public ModelFolder cut(ModelFolder full) throws IOException {
     ModelArchitecture form =
-        full.form().core(EngineKind.innerModel(runOf(full.path())).orElseThrow());
+        CoreArchitecture.of(full.form(), CoreSection.of(runOf(full.path())).size().orElseThrow());
     temporary = Files.createTempDirectory("estafette-core-");
     Path folder = temporary.resolve("core");
     TransformersFiles beside =
