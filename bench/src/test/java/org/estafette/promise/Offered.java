@@ -1,7 +1,6 @@
 package org.estafette.promise;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.estafette.actor.manage.StatusFields;
 import org.estafette.cli.Main;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.training.config.ConfigReader;
@@ -77,8 +77,7 @@ final class Offered {
 
   /** {@code OpenApiTest} checks that a node answers as this description says. */
   private void addRoutes() throws IOException {
-    Path file = ROOT.resolve("actors/src/main/resources/org/estafette/actor/manage/openapi.json");
-    JsonNode api = new ObjectMapper().readTree(file.toFile());
+    JsonNode api = StatusFields.openApi();
     api.get("paths")
         .forEachEntry((path, methods) ->
             methods.forEachEntry((method, operation) -> {

@@ -24,7 +24,6 @@ public enum Label {
   CHECKING,
   COMPUTE,
   COMPUTED,
-  CORE,
   DATA_SET,
   DEVICE,
   DIGEST,
@@ -46,22 +45,17 @@ public enum Label {
   MACHINES,
   MANAGE,
   MEMORY,
-  MODULES,
   NO_ROOM,
   PACKAGES,
   PAIRED,
-  PRIVACY,
   PYTHON,
   READING,
   READY,
   REFUSED,
-  REGION,
   REJOINED,
   REWARD,
   ROUTE,
   SIZE,
-  STAGE,
-  STAGES,
   START,
   TIME,
   TOKENS,
@@ -76,6 +70,10 @@ public enum Label {
       return "";
     }
     String word = this == CONTINUED ? "" : name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return padded(word);
+  }
+
+  static String padded(String word) {
     return word + " ".repeat(WIDTH - word.length());
   }
 }

@@ -14,6 +14,11 @@ public record Notice(Label label, String text, Topic topic) {
     return new Notice(label, text, Topic.GENERAL);
   }
 
+  /** A notice under a word of an extension, which has at most nine letters. No code chooses it. */
+  public static Notice labelled(String word, String text) {
+    return plain(Label.padded(word) + text);
+  }
+
   /** Something that the user may not expect. */
   public static Notice note(String text) {
     return of(Label.NOTE, text);

@@ -197,7 +197,7 @@ final class JoinedParts {
     try {
       if (processes == null) {
         Optional.ofNullable(parts.engine().facts().get("core"))
-            .ifPresent(core -> plan.notices().accept(Notice.of(Label.CORE, core)));
+            .ifPresent(core -> plan.notices().accept(Notice.labelled("core", core)));
         if (parts.engine().site() != Engine.Site.CPU) {
           plan.notices()
               .accept(

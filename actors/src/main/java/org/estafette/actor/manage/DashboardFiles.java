@@ -10,6 +10,7 @@ import akka.http.javadsl.model.headers.RawHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -86,6 +87,10 @@ final class DashboardFiles {
     ContentType type = TYPES.get(name.substring(name.lastIndexOf('.') + 1));
     if (type == null) {
       return null;
+    }
+    if (name.equals(StatusFields.CARDS)) {
+      byte[] cards = StatusFields.cards().getBytes(StandardCharsets.UTF_8);
+      return new Asset(type, cards, tag(cards));
     }
     String shared = LIBRARY.get(name);
     try (InputStream in =

@@ -3,13 +3,13 @@ package org.estafette.actor.manage;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.training.monitor.NodeHealth;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,11 +57,9 @@ final class NodeEndpoints {
   }
 
   private static HttpResponse openApi() {
-    try (InputStream in = NodeEndpoints.class.getResourceAsStream("openapi.json")) {
-      if (in == null) {
-        throw new IllegalStateException("openapi.json is missing from this build");
-      }
-      return Responses.bytes(ContentTypes.APPLICATION_JSON, in.readAllBytes());
+    try {
+      return Responses.bytes(
+          ContentTypes.APPLICATION_JSON, Json.PRETTY.writeValueAsBytes(StatusFields.openApi()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

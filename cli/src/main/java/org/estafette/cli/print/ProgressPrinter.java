@@ -36,13 +36,13 @@ public final class ProgressPrinter {
 
   private ProgressPrinter() {}
 
-  /** Prints the events that a simulated run shows too: faults, validations and stages. */
+  /** Prints the events that a simulated run shows too: faults, validations and notes. */
   public static void showSimulated(ProgressDisplay display, Metric metric) {
     if (metric instanceof Metric.FaultRecord f) {
       display.message(
           String.format(Locale.ROOT, "  fault %d %s: %s", f.id(), f.phase(), f.reason()));
     } else if (metric instanceof Metric.RunEvent e && e.kind() == Metric.RunKind.NOTE) {
-      EventTopic.of(e).ifPresent(topic -> display.show(topic.notice(e)));
+      EventTopic.shown(e).ifPresent(display::show);
     } else if (metric instanceof Metric.ProgressPoint p
         && p.rewards() != null
         && p.hasValidation()) {

@@ -40,6 +40,8 @@ class DashboardServedTest {
   @CsvSource({
     "'', text/html, <!doctype html>",
     "main.js, javascript, import",
+    "cards.js, javascript, ./stages.js",
+    "stages.js, javascript, export default",
     "base.css, text/css, :root",
     "icon.svg, image/svg+xml, <svg",
     "lib/uplot.js, javascript, leeoniya/uPlot",

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,9 +20,7 @@ final class OpenApiChecker {
   private final JsonNode strict;
 
   OpenApiChecker() throws IOException {
-    try (InputStream in = OpenApiChecker.class.getResourceAsStream("openapi.json")) {
-      document = Json.LINES.readTree(in);
-    }
+    document = StatusFields.openApi();
     strict = document.deepCopy();
     // Later releases may add fields; this one has none that are not described.
     strict.at("/components/schemas").properties().forEach(e -> forbidOthers(e.getValue()));

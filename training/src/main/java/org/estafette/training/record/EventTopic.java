@@ -4,20 +4,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.key.Extensions;
+import org.estafette.training.record.extra.ReportExtension;
 
 /**
  * What a {@link Metric.RunEvent} is about. The stored event has no field for that, so its text
  * begins with a prefix, which only this type writes and reads.
  */
 public enum EventTopic {
-  /** The module servers. */
-  MODULES("modules: ", Label.MODULES),
 
   /** The gateway and its nodes. */
   GATEWAY("gateway: ", Label.GATEWAY),
-
-  /** Who has which layers, and what a chain waits for. */
-  STAGES("stages: ", Label.STAGES),
 
   /** Each machine's share of the answers. */
   MACHINES("answers by machine:\n", Label.MACHINES),
@@ -54,6 +51,26 @@ public enum EventTopic {
   /** The text of an event on this topic. */
   public String text(String detail) {
     return prefix + detail;
+  }
+
+  /**
+   * The text of an event on one of the {@linkplain ReportExtension#topics topics of an extension}.
+   */
+  public static String text(String topic, String detail) {
+    return topic + ": " + detail;
+  }
+
+  /** An event for the screen, if it has a topic, whether that is one of these or an extension's. */
+  public static Optional<Notice> shown(Metric.RunEvent event) {
+    return of(event).map(topic -> topic.notice(event)).or(() -> ofExtension(event.text()));
+  }
+
+  private static Optional<Notice> ofExtension(String text) {
+    return Extensions.all(ReportExtension.class).stream()
+        .flatMap(one -> one.topics().stream())
+        .filter(topic -> text.startsWith(text(topic, "")))
+        .findFirst()
+        .map(topic -> Notice.labelled(topic, text.substring(text(topic, "").length())).aligned());
   }
 
   /** An event on this topic for the screen, where a label takes the place of the prefix. */

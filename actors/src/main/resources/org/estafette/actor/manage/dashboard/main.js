@@ -1,4 +1,5 @@
 import * as api from './api.js';
+import * as cards from './cards.js';
 import { $, say, segments } from './dom.js';
 import { loss as lossText, number } from './format.js';
 import { curves, figureChart, lossChart, stalenessChart } from './charts.js';
@@ -10,7 +11,7 @@ import { Link } from './link.js';
 import { showSample } from './sample.js';
 import { loadSettings } from './settings.js';
 import { Store } from './store.js';
-import { showEvents, showHealth, showPushes, showRestarts, showShares, showStages, showWorkers } from './tables.js';
+import { showEvents, showHealth, showPushes, showRestarts, showShares, showWorkers } from './tables.js';
 import { timelineChart } from './timeline.js';
 
 // More than two updates per second would be unreadable.
@@ -101,7 +102,9 @@ function draw() {
     showRestarts(store.workers);
   }
   if (fresh('shares', JSON.stringify(store.status.answer_shares))) showShares(store.status.answer_shares ?? {});
-  if (fresh('stages', JSON.stringify(store.status.stages))) showStages(store.status.stages ?? []);
+  for (const [field, show] of Object.entries(cards)) {
+    if (fresh('card ' + field, JSON.stringify(store.status[field]))) show(store.status[field]);
+  }
   if (fresh('pushes', JSON.stringify(store.status.pushes))) showPushes(store.status.pushes, without);
   if (fresh('events', store.events.at(-1), store.events.length)) showEvents(store.events);
   // A node releases its resources at the end, so failed checks are expected then.

@@ -1,4 +1,4 @@
-// Tables of workers, machines, stages, pushes and events.
+// Tables of workers, machines, pushes and events.
 
 import { $, el, none, say, table } from './dom.js';
 import { bytes, clock, count, duration, loss, milliseconds, naturally, number, percent } from './format.js';
@@ -103,29 +103,6 @@ export function showShares({ machines = [], relative_rate: rate }) {
     el('span', {}, percent(m.share, 0) + ' ', el('meter', { min: 0, max: 1, value: m.share, 'aria-hidden': 'true' })),
     m.answers > 0 ? staleness(m.staleness) : '–',
     reasons(m.dropped) || 'none',
-  ])));
-}
-
-const STAGE_COLUMNS = [
-  { head: 'chain' },
-  { head: 'stage', number: true },
-  { head: 'host' },
-  { head: 'layers' },
-  { head: 'memory', number: true, title: 'as estimated' },
-  { head: 'sends', title: 'the format of its activations' },
-  { head: 'busy', number: true, title: 'the share of its recent time in which it computed' },
-];
-
-export function showStages(stages) {
-  $('card-stages').hidden = !stages.length;
-  $('stages').replaceChildren(table('Stages', STAGE_COLUMNS, stages.map((s) => [
-    s.chain,
-    String(s.stage),
-    el('b', {}, s.host),
-    s.first_layer === s.last_layer ? String(s.first_layer) : s.first_layer + '–' + s.last_layer,
-    bytes(s.memory_bytes) + (s.recompute ? ', recomputes' : ''),
-    s.activations ?? '–',
-    el('span', {}, percent(s.busy, 0) + ' ', el('meter', { min: 0, max: 1, value: s.busy ?? 0, 'aria-hidden': 'true' })),
   ])));
 }
 

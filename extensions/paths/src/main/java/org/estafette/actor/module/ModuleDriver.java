@@ -308,7 +308,7 @@ public final class ModuleDriver implements ModelSource {
 
   private void say(String text) {
     context.getLog().info("modules: {}", text);
-    setup.log().event(Metric.RunKind.NOTE, EventTopic.MODULES.text(text));
+    setup.log().event(Metric.RunKind.NOTE, EventTopic.text("modules", text));
   }
 
   /** The server may be left half changed, but nothing can be read from a store that is lost. */

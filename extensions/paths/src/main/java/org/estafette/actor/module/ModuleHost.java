@@ -10,7 +10,6 @@ import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.path.modules.ModuleServer;
 import org.estafette.cache.Sizes;
-import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.paths.ConfiguredModules;
@@ -144,7 +143,7 @@ public final class ModuleHost {
 
     private void show(String next) {
       state = next;
-      setup.notices().accept(Notice.of(Label.MODULES, "this server " + next));
+      setup.notices().accept(Notice.labelled("modules", "this server " + next));
     }
   }
 }

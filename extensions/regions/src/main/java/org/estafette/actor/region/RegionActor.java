@@ -15,7 +15,6 @@ import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.worker.ServerRegistration;
 import org.estafette.actor.worker.WorkerInbox;
 import org.estafette.actor.worker.WorkerSpawner;
-import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.run.PausableClock;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +92,7 @@ public final class RegionActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.Replaced m -> {
         setup
             .notices()
-            .accept(Notice.of(Label.REGION, WorkerMessage.Replaced.explain(setup.key())));
+            .accept(Notice.labelled("region", WorkerMessage.Replaced.explain(setup.key())));
         return Behaviors.stopped();
       }
       case WorkerMessage.Stop m -> onStop();
@@ -152,7 +151,7 @@ public final class RegionActor extends AbstractBehavior<WorkerMessage> {
       pausable.resume();
     }
     generation = m.generation();
-    setup.notices().accept(Notice.of(Label.REGION, "this node is the server of " + setup.name()));
+    setup.notices().accept(Notice.labelled("region", "this node is the server of " + setup.name()));
     exchange = new RegionExchange(getContext(), setup, m, run, pausable, inbox, clock);
     exchange.start();
   }

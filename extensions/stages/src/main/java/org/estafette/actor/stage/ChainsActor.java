@@ -498,7 +498,7 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
 
   private void say(String line) {
     if (!over) {
-      setup.log().event(Metric.RunKind.NOTE, EventTopic.STAGES.text(line));
+      setup.log().event(Metric.RunKind.NOTE, EventTopic.text("stages", line));
     }
   }
 }

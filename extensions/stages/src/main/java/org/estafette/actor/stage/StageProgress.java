@@ -44,7 +44,7 @@ final class StageProgress {
     training = false;
     line.accept(""); // A download needs the last line.
     notices.accept(
-        Notice.of(Label.STAGE, stage + " in a chain of " + stages + ": loading " + range));
+        Notice.labelled("stage", stage + " in a chain of " + stages + ": loading " + range));
   }
 
   synchronized void loaded() {
@@ -89,7 +89,7 @@ final class StageProgress {
   }
 
   synchronized void recovered() {
-    notices.accept(Notice.of(Label.STAGE, "it computes again"));
+    notices.accept(Notice.labelled("stage", "it computes again"));
   }
 
   synchronized void lost(String why) {

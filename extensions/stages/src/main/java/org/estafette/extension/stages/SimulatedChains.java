@@ -26,7 +26,7 @@ final class SimulatedChains implements DividedWorkers {
   SimulatedChains(RunParts parts, int count, Supplier<Lease> leases, Consumer<String> notes) {
     this.parts = parts;
     this.leases = leases;
-    this.notes = line -> notes.accept(EventTopic.STAGES.text(line));
+    this.notes = line -> notes.accept(EventTopic.text("stages", line));
     this.chains = new ChainSimulation[count];
     this.faults = new SimulatedStageFaults[count];
     Arrays.setAll(faults, _ -> new SimulatedStageFaults());

@@ -49,4 +49,9 @@ public final class StageReports implements ReportExtension {
                 Objects.requireNonNullElse(s.busy(), Double.NaN)))
         .toList();
   }
+
+  @Override
+  public List<String> topics() {
+    return List.of("stages");
+  }
 }

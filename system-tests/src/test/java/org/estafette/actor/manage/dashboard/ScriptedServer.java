@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.estafette.actor.manage.StatusFields;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.monitor.LiveEvent;
 import org.estafette.training.monitor.NodeHealth;
@@ -181,6 +182,10 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   private static void file(HttpExchange exchange, String name) throws IOException {
+    if (name.equals(StatusFields.CARDS)) {
+      send(exchange, 200, TYPES.get("js"), bytes(StatusFields.cards()));
+      return;
+    }
     String path =
         name.startsWith("lib/")
             ? "/org/estafette/training/record/uplot/" + LIBRARY.get(name.substring("lib/".length()))

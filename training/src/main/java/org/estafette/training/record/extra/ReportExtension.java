@@ -33,7 +33,7 @@ public interface ReportExtension {
     return false;
   }
 
-  /** The labels of its notes that the screen shows. Their text begins with a label and a colon. */
+  /** The labels of its notes that the screen shows. {@code EventTopic} writes such a note. */
   default List<String> topics() {
     return List.of();
   }

@@ -84,8 +84,8 @@ final class PrivateRun {
     PrivateMean.Plan plan = budget.plan();
     long rounds = budget.account().rounds();
     notices.accept(
-        Notice.of(
-            Label.PRIVACY,
+        Notice.labelled(
+            "privacy",
             String.format(
                 Locale.ROOT,
                 "epsilon %.2f of %.2f spent in %d rounds%s; noise %.2f from here on",
