@@ -73,7 +73,7 @@ public final class DataFiles {
 
   /**
    * Whether a run uses all that is in its listed files, as far as anybody but its own class can
-   * know. Of text, chats and tables it uses only what a {@link SampleFile} holds.
+   * know. Of text, chats and rows it uses only what a {@link SampleFile} holds.
    *
    * @param path the first in {@code data.path}
    */

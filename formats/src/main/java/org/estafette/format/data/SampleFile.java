@@ -29,10 +29,10 @@ import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.tokenizer.ChatTokenizer;
 
 /**
- * What a run has made of its text, chats or table: the tokens, examples or rows that it trains and
- * validates on. Whatever it has skipped, cut off or not read is not in here, and neither are the
- * files' names. With the run's settings, this file gives the run's very batches. It passes between
- * machines of one release, and is never kept with a run.
+ * What a run has made of its text, chats or {@link StoredRows}: the tokens, examples or rows that
+ * it trains and validates on. Whatever it has skipped, cut off or not read is not in here, and
+ * neither are the files' names. With the run's settings, this file gives the run's very batches. It
+ * passes between machines of one release, and is never kept with a run.
  */
 public final class SampleFile {
   /** The name that such a file must have. */
@@ -55,7 +55,7 @@ public final class SampleFile {
   }
 
   /**
-   * Writes the samples of data that was opened as text or as a table.
+   * Writes the samples of data that was opened as text or as rows.
    *
    * @throws IOException also if it is other data
    */
@@ -68,9 +68,9 @@ public final class SampleFile {
           out.writeByte(BYTES);
           out.writeValue(text.texts());
         }
-        case StoredRows table -> {
+        case StoredRows stored -> {
           out.writeByte(ROWS);
-          for (RowTable rows : table.tables()) {
+          for (RowTable rows : stored.tables()) {
             out.writeFloats(rows.features());
             out.writeInts(rows.labels(), Integer.BYTES);
             out.writeInts(rows.sources(), Integer.BYTES);

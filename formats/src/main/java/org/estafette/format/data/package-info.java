@@ -1,7 +1,7 @@
 /**
  * Reads data: files, folders, zips and the Hub's data sets become the data set of a run. Begin with
- * the provider of a {@code data.kind}: {@link TextProvider}, {@link TableProvider} or {@link
- * CifarProvider}. {@link DataFiles} says which files a run reads.
+ * {@link TextProvider}, the provider of {@code data.kind = text}. {@link DataFiles} says which
+ * files a run reads.
  *
  * <p>Each part may use those before it, and none uses this package:
  *
@@ -13,7 +13,6 @@
  *   <li>{@code token}: token files, and the cache of tokens
  *   <li>{@code text}: plain text that is read whole
  *   <li>{@code chat}: chats, completions and preferences
- *   <li>{@code table}: labelled rows
  *   <li>{@code stream}: text that is read while it is trained on
  * </ol>
  *

@@ -15,8 +15,8 @@ public interface ConfigSource {
    * data is opened again.
    *
    * @param first the configuration with which the data was opened
-   * @param found {@code epochs}, {@code data.size}, an estimate of {@code tokens} and a table's
-   *     columns, as far as they follow from the data
+   * @param found {@code epochs}, {@code data.size}, an estimate of {@code tokens} and what
+   *     extensions add, as far as they follow from the data
    */
   RunConfig read(RunConfig first, Dataset data, Settings found);
 }

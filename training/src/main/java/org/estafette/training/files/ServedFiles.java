@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * digests of the data come from the run's manifest. Other files are read for theirs only when the
  * first node asks, on a thread of their own.
  *
- * <p>Files of text, chats and tables are only described, so that a node can check its copy. What is
+ * <p>Files of text, chats and rows are only described, so that a node can check its copy. What is
  * served in their place are the run's {@link ServedSamples}.
  */
 public final class ServedFiles implements FileSource, AutoCloseable {

@@ -3,8 +3,7 @@
  * and a {@link BlockPlan} groups these into blocks, which a node makes itself or fetches from its
  * coordinator. Begin with {@link StreamedCorpus}.
  *
- * <p>Allowed here: all other parts of {@code data} except {@code table}. Not allowed: the
- * providers, Akka.
+ * <p>Allowed here: all other parts of {@code data}. Not allowed: the providers, Akka.
  */
 @NullMarked
 package org.estafette.format.data.stream;
