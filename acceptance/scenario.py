@@ -119,7 +119,7 @@ class Options:
             keys |= {"core.layers": 1 if "own" in values else 4, "core.width": 1 if lora else 0.75}
         if values & {"namespaces", "guests"}:
             keys.pop("core.weak-workers", None)  # A node says so itself.
-            if values & {*crossed.FACTORS["privacy"]} - {crossed.USUAL}:
+            if values & {*crossed.FACTORS["protection"]} - {crossed.USUAL}:
                 keys |= {"files.serve-data": "true"}  # A private run would keep it.
         return [*self.files("--model"), *(["--lora"] if lora else []), *settings(keys)]
 

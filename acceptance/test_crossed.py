@@ -93,7 +93,7 @@ def test_trains(row: Row, scenario: Scenario, resident: Resident) -> None:
     at_first = [has_learned(run, model) for model in saved_models(run, resident)]
     # A worker that had begun from other weights than the run's would stand out.
     assert max(push["loss"] for push in run.folder.pushes()) < max(at_first) + 1.5, run
-    if row["privacy"] == "differential-privacy":
+    if row["protection"] == "differential-privacy":
         # No account of so many rounds of the Gaussian mechanism can be lower.
         least = run.folder.summary()["model_version"] / (2 * NOISE**2)
         assert 0 < least < run.folder.summary()["privacy"]["epsilon"] < BUDGET

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A small message of secure aggregation.
+ * A small message by which workers agree on keys through the server, to hide their pushes from it.
  *
  * @param header {@code version} is the round's
  * @param topic what it is about

@@ -85,8 +85,7 @@ public record OpenedRun(
   /**
    * A resumed run, which uses {@code config} from now on.
    *
-   * @throws org.estafette.training.config.setting.ConfigException if that would break its privacy
-   *     guarantee
+   * @throws org.estafette.training.config.setting.ConfigException if an extension rules that out
    */
   static OpenedRun resumed(
       RunFolder folder, Supplier<RunConfig> before, RunConfig config, DataCheck.Occasion occasion)

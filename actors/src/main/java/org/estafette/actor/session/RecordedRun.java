@@ -109,7 +109,7 @@ public final class RecordedRun implements AutoCloseable {
       this.healthy =
           new HealthyCheckpoint(
               folder, parts.config(), checkpoints.store(), monitor.lossWatch().health());
-      checkpoints.store().describe(() -> healthy.attributes(!checkpoints.ofPrivateRun()));
+      checkpoints.store().describe(() -> healthy.attributes(!checkpoints.ofSecretData()));
       checkpoints.spare(() ->
           Stream.concat(monitor.doubts().goodVersions().stream(), healthy.spared().stream())
               .toList());
@@ -119,8 +119,8 @@ public final class RecordedRun implements AutoCloseable {
       if (parts.budget().measuresTokens()) { // The scripts choose their batches themselves.
         monitor.follow(new IdenticalLosses(notices));
       }
-      parts.privacy().start(folder, parts.budget(), !fenced, notices);
-      parts.privacy().account().ifPresent(account -> monitor.report(account::fields));
+      parts.protection().start(folder, parts.budget(), !fenced, notices);
+      parts.protection().account().ifPresent(account -> monitor.report(account::fields));
       if (resumed != null) {
         ResumedRecords records = new ResumedRecords(folder, resumed, past);
         records.restore(monitor, metrics, board);
@@ -280,7 +280,7 @@ public final class RecordedRun implements AutoCloseable {
   private void report(RunRewards rewards) {
     // Without samples, no text of the data is to reach the run's files or its dashboard.
     boolean shown =
-        !checkpoints.ofPrivateRun() && parts.config().output().evaluation().sample() > 0;
+        !checkpoints.ofSecretData() && parts.config().output().evaluation().sample() > 0;
     monitor.reportRewards(
         parts.config().model().stepBatch() * rewards.size().group(),
         shown ? rewards::latest : List::of);

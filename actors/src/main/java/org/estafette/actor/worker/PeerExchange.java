@@ -479,7 +479,7 @@ final class PeerExchange implements WorkerExchange {
                         p.secondsPerStep()));
           }
         }
-        case KeyMessage k -> {} // Only for secure aggregation, which needs a server.
+        case KeyMessage k -> {} // Only a server that protects pushes exchanges keys.
         case Update u -> {
           if (address == null) {
             super.send(to, u);

@@ -39,7 +39,10 @@ public interface LossProvider extends MethodProvider {
     return false;
   }
 
-  /** Whether a worker's loss depends on the data of other workers, which privacy rules out. */
+  /**
+   * Whether a worker's loss depends on the data of other workers, which a protection of that data
+   * rules out.
+   */
   default boolean readsOtherShards() {
     return false;
   }

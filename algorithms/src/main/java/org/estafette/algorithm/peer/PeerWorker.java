@@ -241,7 +241,7 @@ public final class PeerWorker implements Peer {
       case Pull p -> pulled(p);
       case NeighbourModel m -> update(m, m.tag(), m.parameters());
       case NeighbourShare s -> update(s, s.tag(), s.values());
-      case KeyMessage keys -> {} // Only for secure aggregation.
+      case KeyMessage keys -> {} // Only a server that protects pushes exchanges keys.
       case Update other -> {
         String detail = other.getClass().getSimpleName() + " (expected a message from a neighbour)";
         context

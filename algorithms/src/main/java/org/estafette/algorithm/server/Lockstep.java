@@ -273,7 +273,7 @@ final class Lockstep extends Pacing {
     running = false;
     cancelLimit(effects);
     if (pushed.isEmpty() && aggregation.aggregatesEmptyRounds()) {
-      // The mailbox never hears of a round without pushes, but privacy needs its noise.
+      // The mailbox never hears of a round without pushes, but an aggregation may owe it its noise.
       server.aggregate(List.of(), effects);
       effects.decided(new Decision.RoundClosed(server.version, 0, server.version));
     }

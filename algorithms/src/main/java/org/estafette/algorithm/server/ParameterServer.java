@@ -224,7 +224,7 @@ public final class ParameterServer implements Server {
       case Pull pull -> pulled(pull, at, effects);
       case PseudoGradient push -> onPushes(List.of(push), at, effects);
       case MergedPush merged -> onPushes(merged.members(), at, effects);
-      case KeyMessage keys -> {} // Only for secure aggregation.
+      case KeyMessage keys -> {} // Only a server that protects pushes exchanges keys.
       case Update other -> other.discard();
     }
   }

@@ -30,7 +30,7 @@ public final class ServerSchedule {
 
   /**
    * Has a synchronous server split the last steps so that no worker trains a round alone while
-   * others are live, as secure aggregation requires.
+   * others are live, as a server requires that may see only sums.
    */
   public static void requireSeveralWorkers(Server server) {
     lockstep(server).orElseThrow().splitEvenly();

@@ -16,7 +16,7 @@ import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunView;
-import org.estafette.training.plan.Privacy;
+import org.estafette.training.plan.ProtectionKind;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.summary.FindingKind;
 import org.estafette.training.record.summary.Summary;
@@ -117,8 +117,9 @@ public final class ServerOutput {
   public int end(RunResult ended, Summary summary, String resumeWith, @Nullable Rollback back)
       throws IOException {
     SummaryPrinter.print(out, detail, folder, config, summary, ended.checkpoint());
-    // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
-    boolean complete = ended.finished() && !Privacy.hasBudget(config);
+    // Steps of examples may fall a few tokens short of the budget; only another budget ends a run
+    // early.
+    boolean complete = ended.finished() && ProtectionKind.budget(config).isEmpty();
     if (back != null) {
       SummaryPrinter.rollback(back, repeated).forEach(out::println);
     } else if (ended.checkpoint() != null

@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.migration.Ledgers;
 import org.estafette.training.record.MetricsEnd;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
@@ -18,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class RunBranch {
   /** What a resume needs beside the checkpoint and the metrics. */
   private static final List<String> KEPT =
-      List.of("config.conf", "data-faults.json", "data-manifest.jsonl", "privacy.jsonl");
+      Stream.concat(
+              Stream.of("config.conf", "data-faults.json", "data-manifest.jsonl"),
+              Ledgers.FILES.stream())
+          .toList();
 
   private static final String COUNTERS = "run.json";
 
@@ -72,11 +77,9 @@ final class RunBranch {
     if (!Files.exists(log)) {
       return;
     }
-    // The later rounds of a private run have spent budget too, and only this may tell how much.
+    // The later rounds of a run with a budget have spent it too, and only this may tell how much.
     boolean spent =
-        MetricsEnd.lastPoint(log, _ -> true)
-            .map(p -> p.extras().containsKey("epsilon"))
-            .orElse(false);
+        MetricsEnd.lastPoint(log, _ -> true).map(p -> Ledgers.isEntry(p.extras())).orElse(false);
     if (spent || !from.files().contains(COUNTERS)) {
       Files.copy(log, copy);
       return;

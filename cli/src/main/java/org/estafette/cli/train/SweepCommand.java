@@ -24,7 +24,7 @@ import org.estafette.training.config.setting.Settings;
 import org.estafette.training.migration.EarlierTrials;
 import org.estafette.training.plan.Measure;
 import org.estafette.training.plan.Objective;
-import org.estafette.training.plan.Privacy;
+import org.estafette.training.plan.ProtectionKind;
 import org.estafette.training.sweep.Budget;
 import org.estafette.training.sweep.KeyRange;
 import org.estafette.training.sweep.SearchSpace;
@@ -196,11 +196,9 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
             metric == null ? Objective.measure(config) : metric,
             budget == null ? Budget.DEFAULT : budget);
     check(request, plan.space());
-    if (Privacy.hasBudget(config)) {
-      out.println(
-          Notice.caution("each trial spends the privacy budget anew; the sweep has no bound")
-              .indented());
-    }
+    ProtectionKind.budget(config)
+        .map(name -> Notice.caution("each trial spends " + name + " anew; the sweep has no bound"))
+        .ifPresent(caution -> out.println(caution.indented()));
     Path path =
         options.out != null
             ? options.out

@@ -25,7 +25,7 @@ record ChoiceExample(Choice choice, String page, String settings, String base, F
           Objective.CROSS_ENTROPY,
           SharedModelKind.WHOLE,
           Round.ONE_EXCHANGE,
-          Privacy.NONE);
+          ProtectionKind.NONE);
 
   private static final String SYNC = "strategy=sync";
 

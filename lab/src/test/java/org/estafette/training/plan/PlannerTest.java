@@ -48,7 +48,8 @@ final class PlannerTest {
         .containsExactly(Question.values());
     assertThat(plan)
         .hasToString(
-            "built-in engine, shards, cross-entropy, whole model, async, one exchange, no privacy");
+            "built-in engine, shards, cross-entropy, whole model, async, one exchange, no"
+                + " protection");
   }
 
   /** Written by hand, so that a change to the generated page cannot take away a pair unnoticed. */

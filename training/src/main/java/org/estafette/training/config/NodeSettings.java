@@ -6,7 +6,9 @@ import org.estafette.algorithm.method.Scope;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.DataFiles;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.MethodKind;
+import org.estafette.training.config.key.SectionProvider;
 import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.reference.DeclaredKeys;
@@ -40,7 +42,7 @@ public final class NodeSettings {
    *
    * @param sent by the coordinator
    * @param cautions called for each of the node's settings that is not used as it was given
-   * @throws ConfigException if the node asks for other privacy than the run has
+   * @throws ConfigException if the node differs from the run in a key on which they must agree
    */
   public static RunConfig resolve(Settings sent, Settings given, Consumer<Notice> cautions) {
     Settings own = Resolver.checked(given);
@@ -146,7 +148,7 @@ public final class NodeSettings {
       return;
     }
     String shown = theirs.isEmpty() ? "none" : VisibleText.of(theirs);
-    if (key.startsWith("privacy.")) {
+    if (Extensions.all(SectionProvider.class).stream().anyMatch(one -> one.mustAgree(key))) {
       // To go on would send what its owner may believe to be protected.
       throw new ConfigException(
           "this node sets "

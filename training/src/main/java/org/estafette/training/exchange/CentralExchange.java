@@ -51,7 +51,7 @@ public non-sealed class CentralExchange extends Exchange {
   }
 
   /**
-   * A server whose noise for differential privacy is derived from a key, for reproducible
+   * A server whose noise, if its protection adds any, is derived from a key, for reproducible
    * simulations.
    *
    * @param key of {@link KeyedNoise#KEY_BYTES} bytes
@@ -63,16 +63,18 @@ public non-sealed class CentralExchange extends Exchange {
           new ParameterServer(plan, parameters, newOuter(), ConfiguredMailbox.method(config));
       return mayBeDirect() ? setup().codecs().direct(server, run) : encoding(server);
     }
-    Protection privacy = setup().privacy();
+    Protection protection = setup().protection();
     return encoding(
-        privacy.unmasking(
+        protection.protect(
             ParameterServer.synchronous(
                 plan,
                 parameters,
                 newOuter(),
                 new RoundTerms(
                     config.server().outer().averaging(),
-                    privacy.noisyMean(key).orElseGet(() -> ConfiguredMethods.aggregation(config)),
+                    protection
+                        .aggregation(key)
+                        .orElseGet(() -> ConfiguredMethods.aggregation(config)),
                     config.workers().count(),
                     QUORUM_SECONDS))));
   }
@@ -145,7 +147,7 @@ public non-sealed class CentralExchange extends Exchange {
       long run, double timeout, PushEncoder encoder, InitialParameters own) {
     ServerWorker plain = plainWorker(run, timeout, Double.NaN, encoder);
     return setup()
-        .privacy()
+        .protection()
         .protect(
             setup().codecs().encoding(plain, encoder, config.exchange().stepAhead(), own),
             Protection.randomKey());
@@ -167,7 +169,7 @@ public non-sealed class CentralExchange extends Exchange {
         encoder == null
             ? plain
             : setup().codecs().encoding(plain, encoder, config.exchange().stepAhead());
-    return setup().privacy().protect(worker, secret);
+    return setup().protection().protect(worker, secret);
   }
 
   /** A worker before its pushes are encoded or protected. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class Exchange permits CentralExchange, DecentralizedExchange {
   /** What any exchange is made from. */
   public record Setup(
-      RunPlan plan, Feed feed, ModelSpec model, ConfiguredCodecs codecs, Protection privacy) {
+      RunPlan plan, Feed feed, ModelSpec model, ConfiguredCodecs codecs, Protection protection) {
     /** The run's settings. */
     public RunConfig config() {
       return plan.config();

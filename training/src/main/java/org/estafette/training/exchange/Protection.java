@@ -24,24 +24,24 @@ public interface Protection {
     return key;
   }
 
-  /** How a round's pushes are combined with noise from that key; empty if they get none. */
-  default Optional<Aggregation> noisyMean(byte[] key) {
+  /** How a round's pushes are combined, with any noise from that key; empty for the usual way. */
+  default Optional<Aggregation> aggregation(byte[] key) {
     return Optional.empty();
   }
 
-  /** A server that sees only the sum of a round, if pushes are masked. */
-  default Server unmasking(Server rounds) {
+  /** The server of synchronous rounds that suits the protected workers. */
+  default Server protect(Server rounds) {
     return rounds;
   }
 
-  /** A worker that masks its pushes by that secret, and keeps its personal tensors. */
+  /** A worker that hides what it must not send, by that secret if it needs one. */
   default ServerWorker protect(ServerWorker plain, byte[] secret) {
     return plain;
   }
 
-  /** The elements of the tensors that each worker keeps to itself. */
-  default long personalElements() {
-    return 0;
+  /** The bytes that each worker keeps to itself and puts into each answer, by what they hold. */
+  default Map<String, Long> keptBytes() {
+    return Map.of();
   }
 
   /**
@@ -58,7 +58,10 @@ public interface Protection {
     return Optional.empty();
   }
 
-  /** The account of a run with a privacy budget. */
+  /**
+   * The account of a run with a {@linkplain org.estafette.training.plan.PlanExtension#budget
+   * budget}.
+   */
   interface Account {
     /** What has been spent, as fields for metrics, status and summary. */
     Map<String, Object> fields();

@@ -119,7 +119,8 @@ public final class ServerPlans {
     GuardPlan given = forObjective(plan.config().server().guard(), plan.config());
     GuardPlan guard =
         !plan.sharedModel().offers(Capability.SINGLE_MODEL) ? given.withoutOutliers() : given;
-    // Vectors from different phases of a round have no common norm or direction. And with privacy,
+    // Vectors from different phases of a round have no common norm or direction. And if pushes are
+    // hidden,
     // judging one push by the others would leak information about them.
     return plan.has(Round.PHASES) || plan.hidesPushes() ? guard.withoutComparing() : guard;
   }

@@ -1,5 +1,6 @@
 package org.estafette.training.exchange;
 
+import java.util.Map;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
@@ -25,22 +26,26 @@ record WorkerFootprint(Exchange.Setup setup, Engine.Site site) {
     PushEncoder.Memory codec = setup.codecs().pushMemory(slowLink);
     Overlap overlap = config.exchange().overlap();
     boolean overlaps = overlap == Overlap.ON || overlap == Overlap.AUTO && slowLink;
-    long personal = setup.privacy().personalElements();
+    Map<String, Long> kept = setup.protection().keptBytes();
     // Each of these makes its own version of the answer, or keeps an answer until the next one.
     int starts =
         (codec.changesStart() || codec.keepsAnswer() ? 1 : 0)
-            + (personal > 0 ? 1 : 0)
+            + (kept.isEmpty() ? 0 : 1)
             + (config.ownStrategy().named() ? 1 : 0);
     // An overlapped round has a start of its own, which a GPU keeps in its memory.
     int overlapped =
         !overlaps ? 0 : (codec.keepsAnswer() ? 1 : 0) + (site != Engine.Site.GPU ? 1 : 0);
-    return vectors("start of the round", starts + overlapped)
-        .plus(push(overlaps))
-        .plus(
-            vectors(
-                "initial adapters", slowLink && setup.codecs().computesInitialAdapters() ? 1 : 0))
-        .plus(Footprint.of(HOLDER, "personal tensors", Place.HOST, Float.BYTES * personal))
-        .plus(Footprint.of(HOLDER, "error feedback", Place.HOST, codec.state()))
+    Footprint all =
+        vectors("start of the round", starts + overlapped)
+            .plus(push(overlaps))
+            .plus(
+                vectors(
+                    "initial adapters",
+                    slowLink && setup.codecs().computesInitialAdapters() ? 1 : 0));
+    for (Map.Entry<String, Long> own : kept.entrySet()) {
+      all = all.plus(Footprint.of(HOLDER, own.getKey(), Place.HOST, own.getValue()));
+    }
+    return all.plus(Footprint.of(HOLDER, "error feedback", Place.HOST, codec.state()))
         .plus(Footprint.of(HOLDER, "encoded push", Place.HOST, codec.push()));
   }
 

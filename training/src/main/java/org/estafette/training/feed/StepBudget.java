@@ -17,7 +17,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Epochs;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Source;
-import org.estafette.training.plan.Privacy;
+import org.estafette.training.plan.ProtectionKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,9 +134,11 @@ public final class StepBudget {
     this.sharedSteps = 0;
   }
 
-  /** A privacy budget is spent by the planned steps, so a private run must keep them. */
+  /** An extension's budget is spent by the planned steps, so its run must keep them. */
   private static boolean areGiven(RunConfig config) {
-    return !config.hasDefault("tokens") || config.isSet("tokens") || Privacy.hasBudget(config);
+    return !config.hasDefault("tokens")
+        || config.isSet("tokens")
+        || ProtectionKind.budget(config).isPresent();
   }
 
   /** Counting packs every epoch of examples, so an endless run gets an estimate. */

@@ -15,6 +15,7 @@ import org.estafette.history.HistoryEvent;
 import org.estafette.history.PushId;
 import org.estafette.history.Violation;
 import org.estafette.platform.Folders;
+import org.estafette.training.migration.Ledgers;
 
 /**
  * The histories of all processes of a run, combined. The clocks of different processes are not
@@ -99,7 +100,9 @@ public final class CombinedHistory {
           Files.isDirectory(folder.resolve("history")) ? folder.resolve("history") : folder;
       for (Path file : Folders.list(files).stream().sorted().toList()) {
         String name = file.getFileName().toString();
-        if (name.endsWith(".jsonl") && !name.matches("(metrics|data-manifest|privacy)\\.jsonl")) {
+        if (name.endsWith(".jsonl")
+            && !name.matches("(metrics|data-manifest)\\.jsonl")
+            && !Ledgers.FILES.contains(name)) {
           all.add(ProcessHistory.read(file));
         }
       }

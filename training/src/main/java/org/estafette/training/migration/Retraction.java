@@ -26,7 +26,7 @@ public record Retraction(String subject, String finding, String reason) {
    */
   public static Map<String, Object> withoutServer(Map<String, Object> extras) {
     Map<String, Object> kept = new LinkedHashMap<>(extras);
-    kept.keySet().removeAll(List.of("epsilon", "privacy"));
+    kept.keySet().removeAll(Ledgers.FIELDS);
     return kept;
   }
 }

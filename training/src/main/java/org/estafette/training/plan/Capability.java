@@ -34,10 +34,10 @@ public enum Capability {
 
   ONE_PUSH(Question.ROUND, "one push in each round"),
 
-  VISIBLE_PUSHES(Question.PRIVACY, "a server that may look at single pushes"),
-  PLAIN_PUSHES(Question.PRIVACY, "pushes without masks"),
-  SHARED_SAMPLES(Question.PRIVACY, "samples that other workers may see"),
-  NOTHING_KEPT(Question.PRIVACY, "workers that keep nothing to themselves");
+  VISIBLE_PUSHES(Question.PROTECTION, "a server that may look at single pushes"),
+  PLAIN_PUSHES(Question.PROTECTION, "pushes without masks"),
+  SHARED_SAMPLES(Question.PROTECTION, "samples that other workers may see"),
+  NOTHING_KEPT(Question.PROTECTION, "workers that keep nothing to themselves");
 
   private final Question question;
   private final String inWords;

@@ -37,8 +37,13 @@ public interface PlanExtension {
     return Optional.empty();
   }
 
-  /** See {@link Privacy#hasBudget}. */
-  default boolean spendsBudget(RunConfig config) {
-    return false;
+  /** The name of a budget that the run spends beside its tokens, and that may end it earlier. */
+  default Optional<String> budget(RunConfig config) {
+    return Optional.empty();
+  }
+
+  /** What messages call the settings that ask for its answers to {@link Question#PROTECTION}. */
+  default Optional<String> protectingSettings() {
+    return Optional.empty();
   }
 }

@@ -57,12 +57,12 @@ public final class Planner {
     int feed = choices.size();
     choices.addAll(List.of(Objective.of(config, facts), shared, ExchangeKind.of(config)));
     if (facts.has(Circumstance.MEASURING)) {
-      // A measurement trains nothing, so neither rounds nor privacy can stand in its way.
-      choices.addAll(List.of(Round.ONE_EXCHANGE, Privacy.NONE));
+      // A measurement trains nothing, so neither rounds nor a protection can stand in its way.
+      choices.addAll(List.of(Round.ONE_EXCHANGE, ProtectionKind.NONE));
     } else {
       choices.add(ConfiguredMethods.hasPhases(config) ? Round.PHASES : Round.ONE_EXCHANGE);
-      List<Choice> measures = ofExtensions(Question.PRIVACY, config, facts);
-      choices.addAll(measures.isEmpty() ? List.of(Privacy.NONE) : measures);
+      List<Choice> measures = ofExtensions(Question.PROTECTION, config, facts);
+      choices.addAll(measures.isEmpty() ? List.of(ProtectionKind.NONE) : measures);
       choices.addAll(Refinement.of(config, facts));
       choices.addAll(ofExtensions(null, config, facts));
     }

@@ -15,5 +15,5 @@ public enum Question {
   /** How many exchanges a round takes. */
   ROUND,
   /** What workers keep to themselves. */
-  PRIVACY
+  PROTECTION
 }

@@ -69,17 +69,17 @@ public final class RunPlan {
 
   /** Whether the server may only see the pushes of a round together. */
   public boolean hidesPushes() {
-    return privacyLacks(Capability.VISIBLE_PUSHES);
+    return protectionLacks(Capability.VISIBLE_PUSHES);
   }
 
   /** Whether pushes are masked, so that the server keeps each until it has them all. */
   public boolean masksPushes() {
-    return privacyLacks(Capability.PLAIN_PUSHES);
+    return protectionLacks(Capability.PLAIN_PUSHES);
   }
 
-  private boolean privacyLacks(Capability capability) {
+  private boolean protectionLacks(Capability capability) {
     return choices.stream()
-        .anyMatch(c -> c.terms().question() == Question.PRIVACY && !c.offers(capability));
+        .anyMatch(c -> c.terms().question() == Question.PROTECTION && !c.offers(capability));
   }
 
   /** The plan as a machine without PyTorch has it, which is each machine's own choice. */

@@ -10,11 +10,13 @@ import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.apache.commons.io.file.PathUtils;
 import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
 import org.estafette.training.migration.FolderFormat;
+import org.estafette.training.migration.Ledgers;
 import org.estafette.training.record.summary.Summary;
 
 /**
@@ -27,7 +29,7 @@ public record RunFolder(Path path) {
   /** The name of the folder that holds a fine-tune's best checkpoint. */
   public static final String BEST = "best";
 
-  /** What runs have written into their folders since the first release. */
+  /** What runs have written into their folders since the first release, apart from ledgers. */
   private static final List<String> ENTRIES =
       List.of(
           BEST,
@@ -42,7 +44,6 @@ public record RunFolder(Path path) {
           "launch.json",
           "logs",
           "metrics.jsonl",
-          "privacy.jsonl",
           "report.html",
           "summary.json",
           "tensorboard");
@@ -214,7 +215,10 @@ public record RunFolder(Path path) {
 
   /** See {@link PrivateFolder}. Call this before a run goes on in a folder that exists. */
   public void keepPrivate() throws IOException {
-    PrivateFolder.keep(path, Files.exists(config()), ENTRIES);
+    PrivateFolder.keep(
+        path,
+        Files.exists(config()),
+        Stream.concat(ENTRIES.stream(), Ledgers.FILES.stream()).toList());
   }
 
   private RunFolder withSubfolders() throws IOException {

@@ -22,13 +22,15 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.EvaluationSection;
 import org.estafette.training.config.section.RewardsSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.SettledData;
-import org.estafette.training.plan.Privacy;
+import org.estafette.training.plan.PlanExtension;
+import org.estafette.training.plan.ProtectionKind;
 import org.estafette.training.plan.RunPlan;
 import org.estafette.training.record.RewardedAnswer;
 import org.estafette.training.score.Problems;
@@ -143,8 +145,11 @@ public final class RunRewards implements RewardTask {
   private String whyAnswersStay(RunPlan plan) {
     if (feed.ownData()) {
       return "it has data of its own";
-    } else if (!plan.has(Privacy.NONE)) {
-      return "they would reveal what the privacy settings protect";
+    } else if (!plan.has(ProtectionKind.NONE)) {
+      return "they would reveal what "
+          + Extensions.first(PlanExtension.class, PlanExtension::protectingSettings)
+              .orElse("the settings")
+          + " protect";
     }
     return most(problems::reasonedTokens) > SampledGroup.PIECE_TOKENS
         ? "a message holds only " + SampledGroup.PIECE_TOKENS + " tokens (--answer-tokens)"

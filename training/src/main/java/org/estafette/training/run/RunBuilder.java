@@ -142,13 +142,14 @@ public final class RunBuilder {
       if (machine != null) {
         engine.keepToPlan(machine.memory().spareBytes(), machine.memory().need().gpu());
       }
-      Protection privacy =
+      Protection protection =
           Extensions.first(
                   RunExtension.class, e -> e.protection(plan, model.layout(), feed.budget()::steps))
               .orElse(Protection.NONE);
       ConfiguredCodecs codecs =
           new ConfiguredCodecs(config, model.layout(), devices.of(0), initial(config, model, size));
-      Exchange exchange = exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, privacy));
+      Exchange exchange =
+          exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, protection));
       Supplier<WorkerNeed> least =
           new Lazy<>(() -> MachinePlanner.leastOfWorker(inputs, plan, model, exchange));
       return new RunParts(
@@ -160,7 +161,7 @@ public final class RunBuilder {
           model,
           engine,
           exchange,
-          privacy,
+          protection,
           devices,
           Optional.ofNullable(machine),
           new ConfiguredThreads(config.device()),

@@ -39,7 +39,7 @@ import org.estafette.training.score.RewardProcess;
  * @param config the plan's, and the one to record; later also with the node's own address
  * @param rewards empty unless the run learns from them here
  * @param functions runs the functions among rewards and scores
- * @param privacy what protects the workers, with the account of what the run has spent
+ * @param protection what protects the workers, with the account of what the run has spent
  * @param devices on which this machine computes
  * @param machine how the run fits into this machine; empty if that was not asked
  * @param leastOfWorker what one worker needs with every saving
@@ -54,7 +54,7 @@ public record RunParts(
     ConfiguredModel model,
     Engine engine,
     Exchange exchange,
-    Protection privacy,
+    Protection protection,
     WorkerDevices devices,
     Optional<MachinePlan> machine,
     ConfiguredThreads threads,
@@ -77,7 +77,7 @@ public record RunParts(
         model,
         engine,
         exchange,
-        privacy,
+        protection,
         devices,
         machine,
         threads,

@@ -74,7 +74,7 @@ public final class StateCheckpoints {
   private final SavedModel model;
   private final @Nullable CompositeModel composite;
   private final String run;
-  private final Protection privacy;
+  private final Protection protection;
   private final CheckpointPlace place;
   private final ScriptFiles scriptFiles;
   private final Optional<SavedOptimizer> inner;
@@ -115,7 +115,7 @@ public final class StateCheckpoints {
     this.model = parts.model().saved();
     this.composite = parts.exchange().composite().orElse(null);
     this.run = run;
-    this.privacy = parts.privacy();
+    this.protection = parts.protection();
     this.place = new CheckpointPlace(parts.config(), parts.feed());
     this.scriptFiles = ScriptFiles.beside(folder);
     this.inner =
@@ -211,9 +211,9 @@ public final class StateCheckpoints {
     return store.write(b.build());
   }
 
-  /** Whether the run has a privacy budget. */
-  public boolean ofPrivateRun() {
-    return privacy.account().isPresent();
+  /** Whether the run accounts for all that it reveals of its data, so that it may show no more. */
+  public boolean ofSecretData() {
+    return protection.account().isPresent();
   }
 
   /**
@@ -440,8 +440,8 @@ public final class StateCheckpoints {
     describeModel(b);
     scriptFiles.addTo(b);
     GuardState guard = state.guard();
-    if (ofPrivateRun()) {
-      privacy.account().orElseThrow().files().forEach(b::file);
+    if (ofSecretData()) {
+      protection.account().orElseThrow().files().forEach(b::file);
       // The norms of single pushes have no noise, and the guard of such a run does not use them.
       guard = new GuardState(List.of(), guard.refusedInARow(), guard.suspects(), List.of());
     }

@@ -17,7 +17,7 @@ import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.WorkGaps;
 import org.estafette.training.plan.EngineKind;
 import org.estafette.training.plan.FeedKind;
-import org.estafette.training.plan.Privacy;
+import org.estafette.training.plan.ProtectionKind;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.summary.DiscardedWork;
 import org.estafette.training.record.summary.Exchanges;
@@ -340,8 +340,9 @@ public final class RunJudge {
   }
 
   private String whyShorter() {
-    if (Privacy.hasBudget(config)) {
-      return ": the privacy budget does not cover another round";
+    Optional<String> budget = ProtectionKind.budget(config);
+    if (budget.isPresent()) {
+      return ": " + budget.get() + " does not cover another round";
     }
     if (EngineKind.of(config) == EngineKind.SCRIPT) {
       return ": your program ended, or ran out of data";

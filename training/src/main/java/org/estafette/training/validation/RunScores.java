@@ -99,7 +99,7 @@ final class RunScores {
       RunParts parts, BatchScorer scorer, StateCheckpoints checkpoints, @Nullable Saved before) {
 
     this.folder = checkpoints.folder().resolveSibling("answers");
-    this.secret = checkpoints.ofPrivateRun();
+    this.secret = checkpoints.ofSecretData();
     this.keepsAnswers = !secret && parts.config().output().evaluation().sample() > 0;
     this.parts = parts;
     this.scorer = scorer;

@@ -36,7 +36,7 @@ public interface Validator extends AutoCloseable {
     RunConfig config = parts.config();
     TimeAccount time = new TimeAccount(activity, parts.threads()::each);
     HeldOutBatches batches = new HeldOutBatches(parts.dataset(), config.model().stepBatch());
-    boolean secret = checkpoints == null || checkpoints.ofPrivateRun();
+    boolean secret = checkpoints == null || checkpoints.ofSecretData();
     SampleWriter samples = new SampleWriter(config, parts.dataset(), secret, time);
     BatchScorer scorer = new BatchScorer(parts, scorers, batches, samples::prompt);
     if (checkpoints != null && Objective.measure(config) == Measure.SCORE) {

@@ -103,7 +103,7 @@ public final class TinyRuns {
         parts.model(),
         new CoordinatorEngine("a test says so"),
         parts.exchange(),
-        parts.privacy(),
+        parts.protection(),
         parts.devices(),
         parts.machine(),
         parts.threads(),

@@ -76,6 +76,16 @@ public final class PrivateRuns
   }
 
   @Override
+  public boolean mustAgree(String key) {
+    return key.startsWith("privacy.");
+  }
+
+  @Override
+  public String condition() {
+    return "the run has differential privacy or secure aggregation";
+  }
+
+  @Override
   public boolean withholdsData(SectionReader values) {
     PrivacySection keys = read(values);
     return keys.differentiallyPrivate() || keys.masked();
@@ -121,7 +131,16 @@ public final class PrivateRuns
   }
 
   @Override
-  public boolean spendsBudget(RunConfig config) {
+  public Optional<String> budget(RunConfig config) {
+    return spendsBudget(config) ? Optional.of("the privacy budget") : Optional.empty();
+  }
+
+  @Override
+  public Optional<String> protectingSettings() {
+    return Optional.of("the privacy settings");
+  }
+
+  private boolean spendsBudget(RunConfig config) {
     return PrivacySection.of(config).differentiallyPrivate();
   }
 

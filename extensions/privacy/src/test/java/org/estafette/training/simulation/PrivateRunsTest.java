@@ -56,7 +56,7 @@ class PrivateRunsTest {
 
   private static RunMonitor run(RunParts parts) {
     RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
-    parts.privacy().account().ifPresent(account -> monitor.report(account::fields));
+    parts.protection().account().ifPresent(account -> monitor.report(account::fields));
     try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();
       run.run(() -> false, at -> {});
@@ -106,7 +106,7 @@ class PrivateRunsTest {
             key,
             value)) {
       RunMonitor monitor = run(parts);
-      long rounds = ((ConfiguredPrivacy) parts.privacy()).budget().account().rounds();
+      long rounds = ((ConfiguredPrivacy) parts.protection()).budget().account().rounds();
       assertThat(rounds).isGreaterThanOrEqualTo(10);
       assertThat(PrivacySpent.epsilonIn(monitor.now().extras()).orElseThrow())
           .isCloseTo(new PrivacyAccountant(noise, chance).epsilon(rounds, 1e-5), within(1e-9));
@@ -116,7 +116,7 @@ class PrivateRunsTest {
   @Test
   void aResumedRunShouldKeepItsNoiseUnlessRoundsWereLost() throws Exception {
     try (RunParts parts = parts("privacy.epsilon", "8")) {
-      PrivacyBudget budget = ((ConfiguredPrivacy) parts.privacy()).budget();
+      PrivacyBudget budget = ((ConfiguredPrivacy) parts.protection()).budget();
       PrivateMean.Plan first = budget.plan();
       budget.resume(new PrivacyAccount(List.of(first.cost(30))), 30, 3000);
       assertThat(budget.plan()).isEqualTo(first);

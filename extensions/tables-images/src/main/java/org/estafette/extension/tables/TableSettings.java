@@ -39,6 +39,11 @@ public final class TableSettings implements DataExtension, FilesSection.Secrecy 
       List.of("wafl", "latent-adversarial", "fedbr", "noisy-softmax");
 
   @Override
+  public String condition() {
+    return "the data is a table";
+  }
+
+  @Override
   public boolean withholdsData(SectionReader values) {
     return values.text("data.kind").equals(kind());
   }

@@ -320,7 +320,7 @@ public final class PairwiseWorker implements Peer {
           answer(s, effects);
         }
       }
-      case KeyMessage keys -> {} // Only for secure aggregation.
+      case KeyMessage keys -> {} // Only a server that protects pushes exchanges keys.
       case Update other -> {
         refused(
             other.header(),

@@ -19,6 +19,13 @@ public interface SectionProvider {
     return List.of();
   }
 
+  /**
+   * Whether a node that sets this key otherwise than the run is refused, and not only cautioned.
+   */
+  default boolean mustAgree(String key) {
+    return false;
+  }
+
   /** The number of shards, given the number that the run would have without this extension. */
   default int shards(SectionReader values, int usual) {
     return usual;

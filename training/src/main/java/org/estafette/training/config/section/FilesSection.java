@@ -1,5 +1,6 @@
 package org.estafette.training.config.section;
 
+import java.util.List;
 import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
@@ -18,8 +19,7 @@ public record FilesSection(boolean serveData, long cacheSize) {
       Option.flag(
               "files.serve-data",
               true,
-              "Let nodes fetch the run's data. \"auto\": unless it is a table, or the run has"
-                  + " differential privacy or secure aggregation.")
+              "Let nodes fetch the run's data. \"auto\": " + whenServed() + ".")
           .or("auto");
   private static final Option<Long> CACHE_SIZE =
       Option.bytes(
@@ -37,6 +37,14 @@ public record FilesSection(boolean serveData, long cacheSize) {
   /** The service by which an extension decides {@code files.serve-data = auto}. */
   public interface Secrecy {
     boolean withholdsData(SectionReader values);
+
+    /** When it does so, as a clause for the key's description. */
+    String condition();
+  }
+
+  private static String whenServed() {
+    List<String> all = Extensions.all(Secrecy.class).stream().map(Secrecy::condition).toList();
+    return all.isEmpty() ? "yes" : "unless " + String.join(", or ", all);
   }
 
   public static FilesSection read(SectionReader v) {

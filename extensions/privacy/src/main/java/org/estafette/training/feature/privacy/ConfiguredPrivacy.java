@@ -3,6 +3,7 @@ package org.estafette.training.feature.privacy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -61,14 +62,14 @@ public final class ConfiguredPrivacy implements Protection {
   }
 
   @Override
-  public Optional<Aggregation> noisyMean(byte[] key) {
+  public Optional<Aggregation> aggregation(byte[] key) {
     return plan.has(PrivacyChoice.NOISE)
         ? Optional.of(new PrivateMean(budget.plan(), budget.account(), layout, key))
         : Optional.empty();
   }
 
   @Override
-  public Server unmasking(Server rounds) {
+  public Server protect(Server rounds) {
     if (!plan.has(PrivacyChoice.MASKS)) {
       return rounds;
     }
@@ -87,8 +88,9 @@ public final class ConfiguredPrivacy implements Protection {
   }
 
   @Override
-  public long personalElements() {
-    return personal.stream().mapToLong(TensorSpec::size).sum();
+  public Map<String, Long> keptBytes() {
+    long elements = personal.stream().mapToLong(TensorSpec::size).sum();
+    return elements == 0 ? Map.of() : Map.of("personal tensors", Float.BYTES * elements);
   }
 
   /**

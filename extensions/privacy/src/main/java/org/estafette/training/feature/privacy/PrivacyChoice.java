@@ -6,7 +6,7 @@ import static org.estafette.training.plan.Capability.SHARED_SAMPLES;
 import static org.estafette.training.plan.Capability.SINGLE_SERVER;
 import static org.estafette.training.plan.Capability.SYNCHRONOUS_ROUNDS;
 import static org.estafette.training.plan.Capability.VISIBLE_PUSHES;
-import static org.estafette.training.plan.Question.PRIVACY;
+import static org.estafette.training.plan.Question.PROTECTION;
 import static org.estafette.training.plan.Terms.Limit.when;
 
 import java.util.Optional;
@@ -34,7 +34,7 @@ public enum PrivacyChoice implements Choice {
 
   /** Some tensors. */
   PERSONAL(
-      Terms.of(PRIVACY, "personal tensors")
+      Terms.of(PROTECTION, "personal tensors")
           .askedByKey("privacy.personal", "no privacy.personal")
           .offers(VISIBLE_PUSHES, PLAIN_PUSHES, SHARED_SAMPLES)
           .lacks("the privacy settings give each worker tensors of its own", NOTHING_KEPT)
@@ -54,7 +54,7 @@ public enum PrivacyChoice implements Choice {
   }
 
   private static Terms protection(String name, String key, String off) {
-    return Terms.of(PRIVACY, name)
+    return Terms.of(PROTECTION, name)
         .askedByKey(key, "--set " + key + "=" + off)
         .lacks("the privacy settings protect each worker's own data", SHARED_SAMPLES, NOTHING_KEPT)
         .needs(SYNCHRONOUS_ROUNDS, "only a server's synchronous rounds protect what workers send");

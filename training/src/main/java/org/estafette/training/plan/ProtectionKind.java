@@ -4,22 +4,23 @@ import static org.estafette.training.plan.Capability.NOTHING_KEPT;
 import static org.estafette.training.plan.Capability.PLAIN_PUSHES;
 import static org.estafette.training.plan.Capability.SHARED_SAMPLES;
 import static org.estafette.training.plan.Capability.VISIBLE_PUSHES;
-import static org.estafette.training.plan.Question.PRIVACY;
+import static org.estafette.training.plan.Question.PROTECTION;
 
+import java.util.Optional;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 
 /** What workers keep to themselves. An extension has the other answers. */
 @SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.
-public enum Privacy implements Choice {
+public enum ProtectionKind implements Choice {
   /** Nothing. */
   NONE(
-      Terms.of(PRIVACY, "no privacy")
+      Terms.of(PROTECTION, "no protection")
           .offers(VISIBLE_PUSHES, PLAIN_PUSHES, SHARED_SAMPLES, NOTHING_KEPT));
 
   private final Terms terms;
 
-  Privacy(Terms terms) {
+  ProtectionKind(Terms terms) {
     this.terms = terms;
   }
 
@@ -28,9 +29,8 @@ public enum Privacy implements Choice {
     return terms;
   }
 
-  /** Whether a run spends a privacy budget, and so may end before its tokens. */
-  public static boolean hasBudget(RunConfig config) {
-    return Extensions.all(PlanExtension.class).stream()
-        .anyMatch(other -> other.spendsBudget(config));
+  /** See {@link PlanExtension#budget}. */
+  public static Optional<String> budget(RunConfig config) {
+    return Extensions.first(PlanExtension.class, other -> other.budget(config));
   }
 }
