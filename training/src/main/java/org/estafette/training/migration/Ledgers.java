@@ -12,9 +12,9 @@ public final class Ledgers {
   public static final List<String> FILES = List.of("privacy.jsonl");
 
   /** Their fields among the extras of metrics and summary. */
-static final List<String> FIELDS = List.of("epsilon", "privacy");
+  static final List<String> FIELDS = List.of("epsilon", "privacy");
 
-private Ledgers() {}
+  private Ledgers() {}
 
   /** Whether the extras of a point or a summary hold such a record. */
   public static boolean isEntry(Map<String, Object> extras) {

@@ -15,11 +15,10 @@ import java.util.function.Predicate;
 import org.estafette.platform.Folders;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.WholeNumber;
+import org.estafette.training.migration.Ledgers;
 import org.estafette.training.migration.Retraction;
-import org.estafette.training.record.extra.ReportExtension;
 import org.estafette.training.record.summary.FineTuneResult;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.record.summary.TaskScore;
@@ -161,16 +160,13 @@ public record FolderOverview(
   }
 
   /**
-   * Steps of examples may fall a few tokens short of the budget; an extension may end a run
+   * Steps of examples may fall a few tokens short of the budget; a run with a ledger may end
    * earlier.
    */
   private static boolean stoppedEarly(Summary summary, @Nullable Long budget) {
     FineTuneResult fineTune = summary.fineTune();
     boolean complete =
-        fineTune != null
-            && fineTune.complete()
-            && Extensions.all(ReportExtension.class).stream()
-                .noneMatch(one -> one.mayEndEarly(summary.extras()));
+        fineTune != null && fineTune.complete() && !Ledgers.isEntry(summary.extras());
     return !complete && budget != null && summary.tokens() < budget;
   }
 

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.config.setting.Settings;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.simulation.SimulatedRun;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,34 @@ final class MissingExtensionsTest {
     Files.writeString(file, recorded.replace("layers = %s", "layers = 1"));
     assertThatThrownBy(() -> ConfigReader.recorded(file))
         .hasMessageStartingWith("core.layers needs an extension");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "privacy.epsilon, 8, off",
+    "privacy.secure-aggregation, true, false",
+    "privacy.personal, [ln_f], []"
+  })
+  void aPrivateRunShouldBeNeitherJoinedNorResumedInTheClear(String key, String on, String off)
+      throws IOException {
+    RunConfig run = ConfigReader.read(null, Map.of("strategy", "sync"));
+    String sent = ConfigWriter.renderForNodes(run);
+    String line = "\nestafette." + key + " = " + on;
+    Path stored = Files.writeString(dir.resolve("config.conf"), ConfigWriter.render(run) + line);
+    Settings nothing = ConfigReader.set(Map.of());
+    Settings switchedOff = ConfigReader.set(Map.of(key, off));
+    List<ThrowingCallable> attempts =
+        List.of(
+            () -> ConfigReader.joined(sent + line, nothing),
+            () -> ConfigReader.joined(sent + line, switchedOff),
+            () -> ConfigReader.joined(sent, ConfigReader.set(Map.of(key, on))),
+            () -> ConfigReader.recorded(stored),
+            () -> ConfigReader.recorded(stored, switchedOff));
+    for (ThrowingCallable attempt : attempts) {
+      assertThatThrownBy(attempt, "attempt %d", attempts.indexOf(attempt))
+          .isInstanceOf(ConfigException.class)
+          .hasMessageContaining("privacy");
+    }
   }
 
   private void start(String... settings) throws Exception {

@@ -58,9 +58,4 @@ public final class PrivacyReports implements ReportExtension {
         String.format(Locale.ROOT, "ε %.2f", s.epsilon()),
         String.format(Locale.ROOT, "of %.2f, for δ %.1e", s.budget(), s.delta()));
   }
-
-  @Override
-  public boolean mayEndEarly(Map<String, Object> extras) {
-    return extras.containsKey(PrivacySpent.FIELD);
-  }
 }

@@ -28,11 +28,6 @@ public interface ReportExtension {
     return List.of();
   }
 
-  /** Whether a summary is that of a run which may finish before it has its tokens. */
-  default boolean mayEndEarly(Map<String, Object> extras) {
-    return false;
-  }
-
   /** The labels of its notes that the screen shows. {@code EventTopic} writes such a note. */
   default List<String> topics() {
     return List.of();
