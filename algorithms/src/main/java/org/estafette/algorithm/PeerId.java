@@ -47,11 +47,6 @@ public record PeerId(int slot) implements Comparable<PeerId> {
     return name.startsWith(SubserverNames.PREFIX);
   }
 
-  /** The same as {@link #isSubserver()}. */
-  public boolean isRegion() {
-    return isSubserver();
-  }
-
   /** The worker in that slot. */
   public static PeerId worker(int slot) {
     if (slot < 0) {

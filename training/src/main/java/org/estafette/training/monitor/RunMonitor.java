@@ -77,7 +77,7 @@ public final class RunMonitor {
   private double trainedBefore;
   private double beganAt = Double.NaN;
   private boolean leftOutFigures;
-  private boolean hearsFromRegions;
+  private boolean hearsFromSubservers;
   private boolean stalled;
   private boolean stepsEnded;
   private volatile Snapshot.@Nullable Validated validatedBeforeResume;
@@ -543,16 +543,16 @@ public final class RunMonitor {
     snapshot = takeSnapshot(at);
   }
 
-  /** A region's server has applied a push, which the run counts when the region pushes. */
-  public void appliedInRegion(double at, Decision.Applied a) {
+  /** A subserver has applied a push, which the run counts when the subserver pushes. */
+  public void appliedBySubserver(double at, Decision.Applied a) {
     recordLoss(a);
     gaps.decided(a);
     openRounds.decided(a);
     shares.ifPresent(s -> s.decided(at, a));
-    work.countInRegion(a.header().sender(), a.report());
-    hearsFromRegions = true;
+    work.countAtSubserver(a.header().sender(), a.report());
+    hearsFromSubservers = true;
     countThroughput(at, a.report().tokens());
-    doubts.appliedInRegion(a.header().sender(), work.version());
+    doubts.appliedBySubserver(a.header().sender(), work.version());
     diverged.applied();
     write(DecisionMetrics.of(at, a), 1);
   }
@@ -601,8 +601,8 @@ public final class RunMonitor {
     if (!work.takesExtraSteps(worker)) {
       forecast.trained(at, worker, round.tokens(), openRounds.tokens(worker));
     }
-    // A region pushes the steps that its workers have reported already.
-    countThroughput(at, worker.isRegion() && hearsFromRegions ? 0 : round.tokens());
+    // A subserver pushes the steps that its workers have reported already.
+    countThroughput(at, worker.isSubserver() && hearsFromSubservers ? 0 : round.tokens());
   }
 
   private void countThroughput(double at, long counted) {

@@ -125,7 +125,7 @@ public final class WorkCounts {
   }
 
   /** Notes whose data a round has used. Its steps count when its subserver pushes. */
-  void countInRegion(PeerId worker, RoundReport round) {
+  void countAtSubserver(PeerId worker, RoundReport round) {
     otherData.count(machines.machine(worker), round.steps());
   }
 

@@ -34,7 +34,7 @@ public final class WorkerDoubts {
   }
 
   /** A subserver has applied a push, which may be in the version after this one. */
-  synchronized void appliedInRegion(PeerId worker, long version) {
+  synchronized void appliedBySubserver(PeerId worker, long version) {
     doubts.applied(worker, version + 1);
   }
 

@@ -330,7 +330,7 @@ public final class RegionDriver implements ModelSource {
         setup
             .log()
             .monitor()
-            .appliedInRegion(
+            .appliedBySubserver(
                 now(),
                 new Decision.Applied(h, report, Math.max(0, p.staleness()), p.weight(), 0, false));
       }
