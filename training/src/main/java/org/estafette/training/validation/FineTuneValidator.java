@@ -49,7 +49,7 @@ final class FineTuneValidator implements Validator {
   private volatile List<BatchScore> untrained;
   private @Nullable String firstSample;
   private @Nullable String latestSample;
-  private Map<String, Double> ofCore = Map.of();
+  private Map<String, Double> ofSubmodel = Map.of();
   private @Nullable BestModel best;
 
   FineTuneValidator(
@@ -168,7 +168,7 @@ final class FineTuneValidator implements Validator {
               List<BatchScore> own = scorer.extend(List.of(), now, count, job);
               keepIfBest(now, own, plan.curve(), last);
               completeUntrained(count);
-              ofCore = scorer.scoreOfSubmodel(now, count);
+              ofSubmodel = scorer.scoreOfSubmodel(now, count);
               if (last && task.isWanted()) {
                 task.measureFinal(now.dense());
               }
@@ -180,7 +180,7 @@ final class FineTuneValidator implements Validator {
         new Trend.Chance(
             PairedTests.lossesWithinChance(untrained, scores), task.changeWithinChance());
     return validation(BatchScore.mean(scores, plan.curve()), sample ? latestSample : null, result)
-        .withExtras(ofCore)
+        .withExtras(ofSubmodel)
         .withSources(scorer.bySource(scores))
         .with(Trend.of(result, result.score(), chance));
   }
