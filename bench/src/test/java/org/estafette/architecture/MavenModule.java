@@ -27,9 +27,7 @@ enum MavenModule {
           "extension.stages"),
       CLI),
   PATHS(
-      List.of(
-          "algorithm.path.modules", "training.feature.paths", "actor.module", "extension.paths"),
-      CLI),
+      List.of("algorithm.path", "training.feature.paths", "actor.module", "extension.paths"), CLI),
   CORE_MODELS(List.of("algorithm.train.core", "training.feature.core", "extension.cores"), CLI),
   REGIONS(
       List.of(
@@ -95,6 +93,18 @@ enum MavenModule {
         .getName()
         .matches("org\\.estafette\\.algorithm\\.model\\.(DecoderStages|StageModel).*")) {
       return Optional.of(STAGES);
+    }
+    // A user's model implements HasCore from a package of the core.
+    if (type.getBaseComponentType()
+        .getName()
+        .matches("org\\.estafette\\.algorithm\\.model\\.(Has)?Core.*")) {
+      return Optional.of(CORE_MODELS);
+    }
+    // These read the tokens of a text, which its package keeps to itself.
+    if (type.getBaseComponentType()
+        .getName()
+        .matches("org\\.estafette\\.algorithm\\.data\\.(Routing|RoutedText|Passages).*")) {
+      return Optional.of(PATHS);
     }
     Optional<MavenModule> listed =
         Stream.of(values()).filter(m -> m.holds(name)).reduce((_, later) -> later);
