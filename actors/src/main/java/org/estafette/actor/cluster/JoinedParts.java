@@ -196,8 +196,7 @@ final class JoinedParts {
     }
     try {
       if (processes == null) {
-        Optional.ofNullable(parts.engine().facts().get("core"))
-            .ifPresent(core -> plan.notices().accept(Notice.labelled("core", core)));
+        parts.engine().introduction().forEach(plan.notices());
         if (parts.engine().site() != Engine.Site.CPU) {
           plan.notices()
               .accept(

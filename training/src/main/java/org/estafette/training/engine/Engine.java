@@ -178,6 +178,11 @@ public interface Engine extends AutoCloseable {
   /** What it computes on, for users: one line for each fact. */
   Map<String, String> facts();
 
+  /** Those of its facts, apart from the device, that a node tells when it joins a run. */
+  default List<Notice> introduction() {
+    return List.of();
+  }
+
   /** The models of the GPUs that so many workers use, such as "NVIDIA GeForce RTX 3060". */
   default List<String> gpus(int workers) {
     return List.of();

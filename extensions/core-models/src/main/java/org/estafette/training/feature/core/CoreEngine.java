@@ -27,6 +27,7 @@ import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Pages;
+import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.engine.JavaEngine;
@@ -208,6 +209,11 @@ public final class CoreEngine extends JavaEngine {
           .plus(DeviceValidator.footprint(VALIDATION, setup.devices().of(0), probe))
           .plus(Footprint.of(VALIDATION, "parameters of the core model", Place.HOST, bytes));
     }
+  }
+
+  @Override
+  public List<Notice> introduction() {
+    return List.of(Notice.labelled("core", describe()));
   }
 
   @Override
