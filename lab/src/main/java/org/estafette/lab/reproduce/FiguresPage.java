@@ -46,7 +46,7 @@ final class FiguresPage {
   }
 
   /** All curves share their values of x, and have gaps where they have no point. */
-  private static Chart chart(ExperimentResult.Figure figure) {
+  static Chart chart(ExperimentResult.Figure figure) {
     TreeSet<Double> xs = new TreeSet<>();
     figure.series().forEach(s -> xs.addAll(s.x()));
     List<Chart.Series> curves = new ArrayList<>();

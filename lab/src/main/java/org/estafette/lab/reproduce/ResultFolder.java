@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
+import org.estafette.training.record.ChartImage;
 
 /**
  * Writes the results of an experiment into a folder: a CSV file for each table, {@code tables.md},
@@ -49,7 +50,8 @@ public final class ResultFolder {
     Files.deleteIfExists(image);
     ExperimentResult.Figure first = findings.figures().stream().findFirst().orElse(null);
     if (first != null && first.logX() == first.logY()) {
-      Files.writeString(image, FigureImage.svg(first));
+      Files.writeString(
+          image, ChartImage.svg(first.title() + ": " + first.y(), FiguresPage.chart(first)));
     }
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.training.record;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,19 @@ public record Chart(Axis x, Axis y, List<Double> at, List<Series> series) {
    * A curve.
    *
    * @param y a value for each x, or null
+   * @param low with {@code high}, the edges of a band that a {@link ChartImage} draws; may be empty
    */
-  public record Series(String name, List<@Nullable Double> y, Mark mark) {}
+  public record Series(
+      String name,
+      List<@Nullable Double> y,
+      Mark mark,
+      @JsonIgnore List<@Nullable Double> low,
+      @JsonIgnore List<@Nullable Double> high) {
+    /** A curve without a band. */
+    public Series(String name, List<@Nullable Double> y, Mark mark) {
+      this(name, y, mark, List.of(), List.of());
+    }
+  }
 
   /** How the points of a curve are drawn. */
   public enum Mark {

@@ -51,6 +51,12 @@ public final class ChartPage {
     charts.add(chart);
   }
 
+  /** Adds a chart as a {@link ChartImage}, which can have bands. */
+  public void image(String name, String about, Chart chart) {
+    card(name, "", Width.HALF);
+    body.raw(ChartImage.svg(about, chart)).raw("</section>");
+  }
+
   /** The whole page. */
   public String html() {
     return Report.page(

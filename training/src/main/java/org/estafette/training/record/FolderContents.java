@@ -50,7 +50,7 @@ public record FolderContents(
   }
 
   /** The progress points. */
-  Stream<Metric.ProgressPoint> progress() {
+  public Stream<Metric.ProgressPoint> progress() {
     return only(Metric.ProgressPoint.class);
   }
 
