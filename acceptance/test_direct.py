@@ -138,10 +138,11 @@ def test_the_mean_of_peers_has_the_last_round_of_a_script_that_ends_early(networ
     desktop = network.add("desktop")
     run = RunFolder(desktop.folder / "run")
     keys = settings({
-        "strategy": "gossip", "gossip.overlap": True, "local-steps.schedule": "fixed",
-        "local-steps.count": 23,  # One script has 93 batches, and so a round more than the others.
+        "strategy": "gossip", "topology.kind": "ring", "gossip.overlap": True,
+        "local-steps.schedule": "fixed",
+        "local-steps.count": 23,  # One script has 70 batches, and so a round more than the others.
     })
-    script = ["--workers", 3, "--", sys.executable, marking.__file__]
+    script = ["--workers", 4, "--", sys.executable, marking.__file__]
     desktop.start("train", "--out", run.path, *keys, *script).wait(timeout=400)
 
     assert marking.lacking(load_file(run.model() / "model.safetensors")["marks"]) == []

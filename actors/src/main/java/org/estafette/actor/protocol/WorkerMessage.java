@@ -232,6 +232,9 @@ public sealed interface WorkerMessage {
   /** See {@link ServerMessage.OutOfData}. */
   record OutOfData(long epochs, boolean stopsRun) implements WorkerMessage {}
 
+  /** The work of a peer that is out of data is safe, so it has been taken out of the graph. */
+  record Excused(int incarnation) implements WorkerMessage, ControlMessage {}
+
   /** The run has ended the script's loop, so the worker takes no part in rounds any more. */
   record Released() implements WorkerMessage {}
 

@@ -293,7 +293,9 @@ final class MeanModel implements ModelSource {
 
   @Override
   public List<PeerId> settle(List<PeerId> going) {
-    return driver.dispensable(going).orElseGet(() -> saveInMean() ? going : List.of());
+    List<PeerId> safe = driver.dispensable(going).orElseGet(() -> saveInMean() ? going : List.of());
+    safe.forEach(driver::excuse);
+    return safe;
   }
 
   /** Returns whether the mean has all rounds, and asks for a new one if not. */

@@ -137,6 +137,14 @@ final class PeerDriver {
     tell(worker, new WorkerMessage.MayLeave());
   }
 
+  /** Tells a script with its own share of the batches that its empty rounds can end. */
+  void excuse(PeerId id) {
+    RegisteredWorker worker = workers.find(id);
+    if (worker != null && !setup.parts().feed().queued()) {
+      worker.actor().tell(new WorkerMessage.Excused(worker.incarnation()));
+    }
+  }
+
   void left(RegisteredWorker worker, boolean orderly) {
     group.left(worker);
     membership.left(worker.id(), orderly, now());

@@ -117,6 +117,8 @@ final class PeerExchange implements WorkerExchange {
           answerWanted();
         }
       }
+      case WorkerMessage.Excused m when peer != null && m.incarnation() == slot.incarnation() ->
+          peer.excuse();
       case WorkerMessage.KeepWaiting _ when peer != null -> peer.keepWaiting(effects);
       case WorkerMessage.NeighbourPull m -> onPull(m);
       case WorkerMessage.ParametersWanted m -> onWanted(m);
@@ -327,6 +329,13 @@ final class PeerExchange implements WorkerExchange {
   @Override
   public void wasted(Decision.Wasted steps) {
     effects.decided(steps);
+  }
+
+  @Override
+  public void outOfData() {
+    if (peer != null && peer.hasModel()) {
+      peer.outOfData(effects);
+    }
   }
 
   /** The run actor says when the others have its work, or takes the model itself. */

@@ -234,6 +234,10 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         deregister(null);
         return Behaviors.stopped();
       }
+      case WorkerMessage.Excused m when leaving -> {
+        deregister(null);
+        return Behaviors.stopped();
+      }
       case WorkerMessage.TrainingFailed m -> {
         return onFailure(m);
       }
@@ -302,6 +306,9 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
           SCRIPT_WARNINGS.warn(
               "{} leaves because its script called stop(): a guest cannot end the run", key);
           return leave(WorkerExchange.Departure.TRAINER_ENDED);
+        }
+        if (!queued) {
+          exchange.outOfData();
         }
       }
       case WorkerMessage.Released m -> {

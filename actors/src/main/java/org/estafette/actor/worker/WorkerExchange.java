@@ -32,6 +32,9 @@ sealed interface WorkerExchange permits ServerExchange, PeerExchange {
   /** Ends the participant, which would keep asking for rounds, until the worker registers again. */
   void suspend();
 
+  /** Says that the worker's script has gone through its own share of the batches. */
+  default void outOfData() {}
+
   /** When a worker leaves on purpose. */
   enum Departure {
     WHILE_TRAINING,

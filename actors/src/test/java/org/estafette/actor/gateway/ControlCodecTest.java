@@ -62,6 +62,7 @@ final class ControlCodecTest {
             "Kill",
             "MayLeave",
             "LeftOut",
+            "Excused",
             "KeepWaiting",
             "LoopNoted",
             "ScriptPlaced",

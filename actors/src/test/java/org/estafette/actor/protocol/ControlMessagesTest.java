@@ -146,6 +146,7 @@ final class ControlMessagesTest {
         new WorkerMessage.Assign(2, List.of(new AssignedRound(7, 3, 40, 20, 160, 1)), true),
         new WorkerMessage.MayLeave(),
         new WorkerMessage.LeftOut(2),
+        new WorkerMessage.Excused(2),
         new WorkerMessage.KeepWaiting(),
         new ServerMessage.StillTraining(3, 2),
         new ServerMessage.Tried(3, 2, 0.5, true),

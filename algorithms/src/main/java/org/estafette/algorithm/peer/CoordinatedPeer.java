@@ -111,8 +111,10 @@ public final class CoordinatedPeer implements Peer {
   private double seconds = 1;
   private double rate;
 
-  private boolean leaving;
+  /** Whether it takes no further steps. */
+  private boolean resting;
 
+  private boolean leaving;
   private boolean saidIdle;
   private boolean leftOut;
   private TrainOrder lastOrder = new TrainOrder(1, 0, 0, 0, 1);
@@ -305,11 +307,26 @@ public final class CoordinatedPeer implements Peer {
    */
   public void leave(boolean trainerEnded, Effects effects) {
     leaving = true;
+    rest(trainerEnded, effects);
+    sayLeaving();
+  }
+
+  /** Its trainer has ended. It goes on with empty rounds, which pass its last work on. */
+  public void outOfData(Effects effects) {
+    rest(true, effects);
+  }
+
+  private void rest(boolean trainerEnded, Effects effects) {
+    resting = true;
     if (trainerEnded && trainer == Trainer.BUSY) {
       trainer = Trainer.AWAITS_STEPS;
     }
     beginRound(effects);
-    sayLeaving();
+  }
+
+  /** Ends the empty rounds of a worker that is out of data, since nobody needs them any more. */
+  public void excuse() {
+    leftOut = true;
   }
 
   private boolean idle() {
@@ -325,7 +342,7 @@ public final class CoordinatedPeer implements Peer {
     if (trainer != Trainer.AWAITS_STEPS && trainer != Trainer.IN_EMPTY_ROUND) {
       return;
     }
-    List<AssignedRound> open = leaving ? List.of() : assigned;
+    List<AssignedRound> open = resting ? List.of() : assigned;
     if (open == null) {
       return;
     }
@@ -419,7 +436,7 @@ public final class CoordinatedPeer implements Peer {
 
     /** Null unless the worker chooses its steps itself. */
     private @Nullable TrainOrder inRun(@Nullable TrainOrder order) {
-      return order != null && !leaving && steps instanceof Steps.Own own
+      return order != null && !resting && steps instanceof Steps.Own own
           ? own.inRun().apply(order)
           : null;
     }
