@@ -14,7 +14,7 @@ public record Notice(Label label, String text, Topic topic) {
     return new Notice(label, text, Topic.GENERAL);
   }
 
-  /** A notice under a word of an extension, which has at most nine letters. No code chooses it. */
+  /** A notice under a word of an extension, which has at most nine letters. */
   public static Notice labelled(String word, String text) {
     return plain(Label.padded(word) + text);
   }

@@ -1,6 +1,7 @@
 package org.estafette.cli.options;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.Function;
@@ -15,7 +16,11 @@ public final class ProvidedOptions<T extends OptionProvider> {
   private final List<T> providers;
 
   public ProvidedOptions(Class<T> kind) {
-    providers = ServiceLoader.load(kind).stream().map(ServiceLoader.Provider::get).toList();
+    providers =
+        ServiceLoader.load(kind).stream()
+            .sorted(Comparator.comparing(provider -> provider.type().getName()))
+            .map(ServiceLoader.Provider::get)
+            .toList();
   }
 
   /** The providers of all kinds whose options a command has. */

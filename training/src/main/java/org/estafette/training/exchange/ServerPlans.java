@@ -120,8 +120,7 @@ public final class ServerPlans {
     GuardPlan guard =
         !plan.sharedModel().offers(Capability.SINGLE_MODEL) ? given.withoutOutliers() : given;
     // Vectors from different phases of a round have no common norm or direction. And if pushes are
-    // hidden,
-    // judging one push by the others would leak information about them.
+    // hidden, judging one push by the others would leak information about them.
     return plan.has(Round.PHASES) || plan.hidesPushes() ? guard.withoutComparing() : guard;
   }
 

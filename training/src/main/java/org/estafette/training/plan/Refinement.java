@@ -79,7 +79,8 @@ public enum Refinement implements Choice {
               "data.stream = off, and no data.weights")
           .needs(RUNS_BATCHES, "the blocks of a streamed text are dealt with the run's batches")
           .needs(GIVEN_TARGETS, "only plain text is streamed")
-          .needs(SINGLE_MODEL, "a router reads all documents before the first step")
+          .needs(
+              SINGLE_MODEL, "a model of several parts divides all documents before the first step")
           .needs(
               NO_SUBSERVERS,
               "servers in between divide the data into shards, and a streamed text has one for all")

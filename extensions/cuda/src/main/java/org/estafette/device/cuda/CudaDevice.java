@@ -16,7 +16,6 @@ import org.estafette.device.DeviceUse;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.FrozenMatrix;
 import org.estafette.device.PendingCopy;
-import org.estafette.device.image.ImageOps;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
@@ -97,7 +96,7 @@ final class CudaDevice implements Device {
   /** The extension for images may be missing, so nothing else here names its classes. */
   @Override
   public <T> Optional<T> operations(Class<T> type) {
-    return type == ImageOps.class
+    return type.getName().equals("org.estafette.device.image.ImageOps")
         ? Optional.of(type.cast(new CudaImageOps(gpu)))
         : Optional.empty();
   }
