@@ -1,6 +1,7 @@
 package org.estafette.fault;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -103,6 +104,33 @@ public sealed interface Fault {
       return side.contains(one) != side.contains(other);
     }
   }
+
+  /**
+   * A node is cut off in both directions, heartbeats included, until its own clock heals it.
+   *
+   * @param who the name of the node, or of a participant on it
+   */
+  record Isolate(String who, double seconds) implements Fault {
+    /** The most seconds, since nobody can call the fault off. */
+    public static final double LONGEST = 3600;
+
+    public Isolate {
+      checkDuration("seconds", seconds);
+    }
+  }
+
+  /**
+   * A fault that names nodes. It is read again when it is due, because only then is it known which
+   * workers they have.
+   *
+   * @param names all targets, those that are no nodes too
+   * @param source the fault in the syntax of plans
+   */
+  record OfNodes(FaultKind kind, List<String> names, double seconds, String source)
+      implements Fault {}
+
+  /** A random fault, whose targets are drawn from those that are live when it is due. */
+  record Drawn(RandomFaultMix mix, long key) implements Fault {}
 
   /** Messages are lost, each with this probability. */
   record Lose(double probability, double seconds) implements Fault {

@@ -35,7 +35,9 @@ public enum FaultKind {
   /** {@link Fault.KillDriver}. */
   KILL_DRIVER("drivers killed"),
   /** {@link Fault.SkewClock}. */
-  SKEW_CLOCK("readings skewed");
+  SKEW_CLOCK("readings skewed"),
+  /** {@link Fault.Isolate}. */
+  ISOLATE("isolations");
 
   private final String effect;
 
@@ -72,6 +74,9 @@ public enum FaultKind {
       case Fault.FillShm f -> FILL_SHM;
       case Fault.KillDriver f -> KILL_DRIVER;
       case Fault.SkewClock f -> SKEW_CLOCK;
+      case Fault.Isolate f -> ISOLATE;
+      case Fault.OfNodes f -> f.kind();
+      case Fault.Drawn f -> f.mix().kind(f.key());
     };
   }
 
@@ -94,6 +99,17 @@ public enum FaultKind {
       case Fault.Corrupt f -> List.of();
       case Fault.FillDisk f -> List.of();
       case Fault.FillShm f -> List.of();
+      case Fault.Isolate f -> PeerId.named(f.who()).stream().toList();
+      case Fault.OfNodes _, Fault.Drawn _ -> List.of();
+    };
+  }
+
+  /** The names of the participants and nodes that a fault refers to. */
+  public static List<String> names(Fault fault) {
+    return switch (fault) {
+      case Fault.Isolate f -> List.of(f.who());
+      case Fault.OfNodes f -> f.names();
+      default -> named(fault).stream().map(PeerId::toString).toList();
     };
   }
 
@@ -142,6 +158,9 @@ public enum FaultKind {
               + ") for "
               + seconds(f.seconds());
       case Fault.FillDisk f -> "the checkpoint disk is full for " + seconds(f.seconds());
+      case Fault.Isolate f -> f.who() + " is isolated for " + seconds(f.seconds());
+      case Fault.OfNodes f -> f.kind().word() + " strikes " + String.join(", ", f.names());
+      case Fault.Drawn f -> "a random " + of(f).word();
       case Fault.FillShm f -> "shared memory is full for " + seconds(f.seconds());
       case Fault.KillDriver f -> "the media driver of " + f.who() + "'s node is killed";
       case Fault.SkewClock f ->

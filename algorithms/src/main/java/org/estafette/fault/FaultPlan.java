@@ -3,7 +3,6 @@ package org.estafette.fault;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.estafette.algorithm.PeerId;
 
 /**
  * The faults of a run, and when each begins.
@@ -69,28 +68,5 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
   public FaultPlan from(double second) {
     return new FaultPlan(
         seed, faults.stream().map(t -> new Timed(t.at() + second, t.fault())).toList(), versioned);
-  }
-
-  /**
-   * Refuses a plan that names a worker that the run does not have.
-   *
-   * @throws IllegalArgumentException with a description of the fault
-   */
-  public void check(int workers) {
-    all()
-        .forEach(fault -> {
-          for (PeerId who : FaultKind.named(fault)) {
-            if (!who.isServer() && who.slot() >= workers) {
-              throw new IllegalArgumentException(
-                  "a fault ("
-                      + FaultKind.text(fault)
-                      + ") names "
-                      + who
-                      + " (expected one of "
-                      + workers
-                      + " workers)");
-            }
-          }
-        });
   }
 }

@@ -2,6 +2,7 @@ package org.estafette.fault;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.random.CounterRandom;
@@ -9,7 +10,6 @@ import org.estafette.algorithm.random.CounterRandom;
 /**
  * Generates faults of the given kinds as a Poisson process; a pure function of the seed.
  *
- * @param workers number of slots that faults can affect
  * @param from time in seconds before which no fault begins
  * @param seconds length of the interval in which faults begin
  * @param meanBetween mean seconds between two faults
@@ -19,7 +19,6 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param kinds the kinds to draw from, uniformly
  */
 public record RandomFaultMix(
-    int workers,
     double from,
     double seconds,
     double meanBetween,
@@ -32,9 +31,8 @@ public record RandomFaultMix(
 
   public RandomFaultMix {
     kinds = List.copyOf(kinds);
-    if (workers < 1 || kinds.isEmpty()) {
-      throw new IllegalArgumentException(
-          "workers=" + workers + ", kinds=" + kinds + " (expected >= 1, at least one)");
+    if (kinds.isEmpty()) {
+      throw new IllegalArgumentException("kinds=[] (expected at least one)");
     }
     if (!(from >= 0 && seconds > 0 && meanBetween > 0 && seconds / meanBetween <= MAX_FAULTS)) {
       throw new IllegalArgumentException(
@@ -65,25 +63,44 @@ public record RandomFaultMix(
       if (at >= seconds) {
         return new FaultPlan(seed, faults);
       }
-      faults.add(new FaultPlan.Timed(from + at, draw(own)));
+      faults.add(new FaultPlan.Timed(from + at, new Fault.Drawn(this, own)));
     }
   }
 
-  private Fault draw(long key) {
+  FaultKind kind(long key) {
+    return kinds.get((int) CounterRandom.below(key, 5, kinds.size()));
+  }
+
+  /** The fault with that key, aimed at those who are there; empty if no worker is. */
+  public Optional<Fault> draw(long key, Targets targets) {
+    List<PeerId> reached = targets.reached();
+    List<PeerId> workers = reached.stream().filter(who -> !who.isServer()).toList();
+    return workers.isEmpty()
+        ? Optional.empty()
+        : Optional.of(draw(key, workers, reached.contains(PeerId.SERVER)));
+  }
+
+  private Fault draw(long key, List<PeerId> workers, boolean served) {
     double time = least + (most - least) * CounterRandom.uniform(key, 1);
     double probability = 0.05 + 0.4 * CounterRandom.uniform(key, 2);
-    PeerId worker = PeerId.worker((int) CounterRandom.below(key, 3, workers));
+    int count = workers.size();
+    int index = (int) CounterRandom.below(key, 3, count);
+    PeerId worker = workers.get(index);
     PeerId who =
-        server && CounterRandom.below(key, 4, workers + 1L) == workers ? PeerId.SERVER : worker;
-    return switch (kinds.get((int) CounterRandom.below(key, 5, kinds.size()))) {
+        server && served && CounterRandom.below(key, 4, count + 1L) == count
+            ? PeerId.SERVER
+            : worker;
+    PeerId other = served ? PeerId.SERVER : workers.get((index + 1) % count);
+    return switch (kind(key)) {
       case KILL -> new Fault.Kill(who, time);
       case FREEZE -> new Fault.Freeze(who, time);
       case SLOW -> new Fault.Slow(worker, 1 + 9 * CounterRandom.uniform(key, 6), time);
       case CUT ->
           CounterRandom.below(key, 6, 2) == 0
-              ? new Fault.Cut(worker, PeerId.SERVER, time)
-              : new Fault.Cut(PeerId.SERVER, worker, time);
+              ? new Fault.Cut(worker, other, time)
+              : new Fault.Cut(other, worker, time);
       case PARTITION -> new Fault.Partition(Set.of(worker), time);
+      case ISOLATE -> new Fault.Isolate(who.toString(), Math.min(time, Fault.Isolate.LONGEST));
       case LOSE -> new Fault.Lose(probability, time);
       case DELAY -> new Fault.Delay(time / 2, time);
       case DUPLICATE -> new Fault.Duplicate(probability, time);

@@ -2,12 +2,18 @@ package org.estafette.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.ActiveFaults;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultEvent;
+import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
 import org.estafette.fault.FaultTracker;
+import org.estafette.fault.Targets;
 import org.estafette.fault.VersionTriggers;
 
 /** Injects the faults of a plan in virtual time and reports their effects. */
@@ -43,9 +49,23 @@ final class FaultInjector {
   /** Injects a fault now. */
   void inject(Fault fault) {
     double now = simulator.now;
+    Targets targets = targets();
+    String obstacle =
+        FaultKind.names(fault).stream()
+            .flatMap(name -> targets.obstacle(name).stream())
+            .findFirst()
+            .orElse(null);
+    if (obstacle != null) {
+      tracker.refused(now, fault, obstacle);
+      return;
+    }
     switch (fault) {
-      case Fault.Kill k when !simulator.node(k.who()).live ->
-          tracker.refused(now, k, k.who() + " is already dead");
+      case Fault.Drawn d ->
+          d.mix()
+              .draw(d.key(), targets)
+              .ifPresentOrElse(
+                  this::inject, () -> tracker.refused(now, d, "no worker is in reach"));
+      case Fault.Isolate f -> isolate(now, f, FaultKind.named(f).getFirst());
       case Fault.Kill k -> {
         tracker.began(now, k);
         simulator.die(k.who(), k.downtime());
@@ -64,11 +84,54 @@ final class FaultInjector {
     }
   }
 
+  /** Each participant is a node of its own here, and has no other name. */
+  private Targets targets() {
+    SortedSet<PeerId> live = simulator.living();
+    if (simulator instanceof ServerSimulator && simulator.serverNode.live) {
+      live.add(PeerId.SERVER);
+    }
+    return new Targets(
+        List.copyOf(live),
+        List.of(),
+        live.stream()
+            .filter(who -> simulator.now < simulator.node(who).isolatedUntil)
+            .collect(Collectors.toMap(PeerId::toString, _ -> Targets.ISOLATED)));
+  }
+
+  /** A worker that is given up joins again when it has healed; a server has a successor at once. */
+  private void isolate(double now, Fault.Isolate fault, PeerId who) {
+    FailureDetector detector = simulator.detector;
+    boolean removed = fault.seconds() > detector.removed();
+    double seconds = removed && who.isServer() ? detector.removed() : fault.seconds();
+    frozen.add(new Frozen(tracker.began(now, fault), now + seconds));
+    // The tracker does not know the number 0, so the blocked messages are not reported.
+    simulator.activeFaults.begin(now, 0, new Fault.Partition(Set.of(who), seconds));
+    simulator.node(who).isolatedUntil = now + seconds;
+    if (fault.seconds() <= detector.unreachable()) {
+      return;
+    }
+    Consumer<String> tell = what -> detector.events().accept("node " + who + " " + what);
+    after(detector.unreachable(), () -> tell.accept("cannot be reached"));
+    if (removed) {
+      after(
+          detector.removed(),
+          () -> {
+            tell.accept("was removed as unreachable");
+            simulator.die(who, 0);
+          });
+    } else {
+      after(seconds, () -> tell.accept("can be reached again"));
+    }
+  }
+
+  private void after(double seconds, Runnable then) {
+    simulator.schedule(
+        simulator.now + seconds, PeerId.SERVER, 0, new ScheduledEvent.Consequence(then));
+  }
+
   private void injectIntoPart(double now, Fault.OfPart fault) {
     SimulatedNode<?> node = simulator.node(fault.who());
-    if (!node.live) {
-      tracker.refused(now, fault, fault.who() + " is dead");
-    } else if (!(node.setup().stepTime() instanceof DividedTime time)) {
+    if (!(node.setup().stepTime() instanceof DividedTime time)) {
       tracker.refused(now, fault, fault.who() + " is not " + fault.kind().whole());
     } else if (fault.index() >= time.parts()) {
       tracker.refused(

@@ -13,7 +13,6 @@ import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.fault.FaultEvent;
-import org.estafette.fault.FaultKind;
 import org.estafette.history.HistoryListener;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -38,7 +37,6 @@ public final class PeerSimulator extends Simulator<Peer> {
    * @param leases supplies vectors of the model's length and precision
    * @param history records each message
    * @param faultListener is notified of each fault
-   * @throws IllegalArgumentException if a fault names the server
    */
   public PeerSimulator(
       SimulationPlan plan,
@@ -48,18 +46,7 @@ public final class PeerSimulator extends Simulator<Peer> {
       HistoryListener history,
       FaultEvent.Listener faultListener) {
     super(plan, factory, leases, listener, history, faultListener);
-    plan.faults()
-        .all()
-        .filter(f -> FaultKind.named(f).stream().anyMatch(PeerId::isServer))
-        .findFirst()
-        .ifPresent(f -> {
-          throw new IllegalArgumentException(
-              "a fault ("
-                  + FaultKind.text(f)
-                  + ") names the server (expected one of "
-                  + plan.workers()
-                  + " workers: there is no server)");
-        });
+
     try (Lease form = leases.get()) {
       this.consensus = new Consensus(form.vector());
     }
@@ -115,7 +102,7 @@ public final class PeerSimulator extends Simulator<Peer> {
     generation++;
     for (SimulatedNode<Peer> n : nodes) {
       if (n.live && n != except) {
-        if (now < n.frozenUntil) {
+        if (now < n.freeFor(new ScheduledEvent.Membership())) {
           schedule(now, n.id, n.incarnation, new ScheduledEvent.Membership());
         } else {
           announceMembers(n);
@@ -145,14 +132,6 @@ public final class PeerSimulator extends Simulator<Peer> {
       injector.versionReached(++rounds);
     }
     super.decided(who, decision);
-  }
-
-  /** Freezing a dead worker does not delay its replacement. */
-  @Override
-  void freeze(PeerId who, double until) {
-    if (node(who).live) {
-      super.freeze(who, until);
-    }
   }
 
   @Override

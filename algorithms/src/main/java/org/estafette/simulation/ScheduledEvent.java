@@ -61,6 +61,9 @@ public record ScheduledEvent(double time, long sequence, PeerId target, int life
   /** A message of the coordinator of a run without a server arrives, which is never saved. */
   record Call(Consumer<Effects> call) implements What {}
 
+  /** A fault has a later consequence, whatever the state of the target. This is never saved. */
+  record Consequence(Runnable then) implements What {}
+
   @Override
   public int compareTo(ScheduledEvent other) {
     int byTime = Double.compare(time, other.time);

@@ -111,6 +111,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
       server.restore(saved);
     }
     generation++;
+    detector.events().accept("the server of epoch " + generation + " has taken over");
     serve();
     for (SimulatedNode<ServerWorker> n : nodes) {
       if (n.live) {

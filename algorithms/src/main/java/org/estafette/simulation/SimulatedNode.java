@@ -41,6 +41,9 @@ final class SimulatedNode<P extends Participant> implements Effects {
 
   double frozenUntil;
 
+  /** Until then its machine is cut off, so that no notice reaches it and no replacement joins. */
+  double isolatedUntil;
+
   /** When it will have processed the last update from its mailbox. */
   double busyUntil;
 
@@ -106,6 +109,16 @@ final class SimulatedNode<P extends Participant> implements Effects {
         && (live
             || p.what() instanceof ScheduledEvent.Rebirth
             || p.what() instanceof ScheduledEvent.Save);
+  }
+
+  /** When it can handle that event at the earliest. */
+  double freeFor(ScheduledEvent.What what) {
+    return switch (what) {
+      case ScheduledEvent.Death _ -> 0;
+      case ScheduledEvent.Membership _, ScheduledEvent.Call _, ScheduledEvent.Rebirth _ ->
+          Math.max(frozenUntil, isolatedUntil);
+      default -> frozenUntil;
+    };
   }
 
   /** Whether the timer has neither been cancelled nor set again. */

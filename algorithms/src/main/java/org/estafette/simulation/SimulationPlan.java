@@ -127,7 +127,7 @@ public record SimulationPlan(
       throw new IllegalArgumentException(
           "all " + workers + " workers join later (expected at least one from the start)");
     }
-    faults.check(workers);
+
     if (lines != null && lines.workers().size() != workers) {
       throw new IllegalArgumentException(
           "lines=" + lines.workers().size() + " (expected one for each of " + workers + " slots)");

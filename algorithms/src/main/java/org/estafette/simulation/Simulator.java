@@ -58,6 +58,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
   long sequence;
   long handled;
   long generation = 1;
+  FailureDetector detector = FailureDetector.of(false, _ -> {});
 
   Simulator(
       SimulationPlan plan,
@@ -78,6 +79,11 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     for (int slot = 0; slot < plan.workers(); slot++) {
       nodes.add(new SimulatedNode<>(PeerId.worker(slot), this, network));
     }
+  }
+
+  /** Sets what becomes of isolated nodes. */
+  public final void detectWith(FailureDetector value) {
+    detector = value;
   }
 
   /** Starts the server, if there is one, and then the workers in the order of their slots. */
@@ -132,11 +138,17 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       handled++;
       if (next.what() instanceof ScheduledEvent.Mishap m) {
         injector.inject(m.fault());
-      } else if (now < node.frozenUntil && !(next.what() instanceof ScheduledEvent.Death)) {
-        // A frozen node handles everything later, in the same order.
+      } else if (next.what() instanceof ScheduledEvent.Consequence c) {
+        c.then().run();
+      } else if (now < node.freeFor(next.what())) {
+        // A frozen or isolated node handles it later, in the same order.
         queue.add(
             new ScheduledEvent(
-                node.frozenUntil, next.sequence(), next.target(), next.life(), next.what()));
+                node.freeFor(next.what()),
+                next.sequence(),
+                next.target(),
+                next.life(),
+                next.what()));
       } else if (node.accepts(next)) {
         handle(node, next.what());
       } else {
@@ -178,7 +190,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       case ScheduledEvent.Save s -> save();
       case ScheduledEvent.Call c -> c.call().accept(node);
       case ScheduledEvent.Handled h -> h.then().run();
-      case ScheduledEvent.Mishap m ->
+      case ScheduledEvent.Mishap _, ScheduledEvent.Consequence _ ->
           throw new IllegalStateException("faults are handled before dispatch");
     }
   }
@@ -305,7 +317,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     schedule(now + plan.detection(), PeerId.SERVER, 0, new ScheduledEvent.Membership());
   }
 
-  void freeze(PeerId who, double until) {
+  final void freeze(PeerId who, double until) {
     SimulatedNode<P> node = node(who);
     node.frozenUntil = Math.max(node.frozenUntil, until);
   }

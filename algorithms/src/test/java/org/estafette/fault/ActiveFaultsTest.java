@@ -1,12 +1,12 @@
 package org.estafette.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
 import org.junit.jupiter.api.Test;
@@ -138,30 +138,24 @@ final class ActiveFaultsTest {
   }
 
   @Test
-  void shouldRefuseAPlanThatNamesAnUnknownWorker() {
-    FaultPlan plan =
-        new FaultPlan(
-            0, List.of(), List.of(new FaultPlan.AtVersion(1, new Fault.Kill(PeerId.worker(4), 1))));
-    plan.check(5);
-    assertThatThrownBy(() -> plan.check(4))
-        .hasMessageContaining("worker-4")
-        .hasMessageContaining("expected one of 4 workers");
-  }
-
-  @Test
   void shouldDrawAllChosenKindsReproducibly() {
     List<FaultKind> all = List.of(FaultKind.values());
-    RandomFaultMix mix = new RandomFaultMix(3, 5, 1000, 1, 1, 4, true, all);
+    RandomFaultMix mix = new RandomFaultMix(5, 1000, 1, 1, 4, true, all);
     FaultPlan plan = mix.plan(11);
     assertThat(plan).isEqualTo(mix.plan(11)).isNotEqualTo(mix.plan(12));
-    plan.check(3);
+
     Set<FaultKind> seen = EnumSet.noneOf(FaultKind.class);
     plan.all().forEach(f -> seen.add(FaultKind.of(f)));
     assertThat(seen).containsExactlyInAnyOrderElementsOf(all);
     assertThat(plan.faults().size()).isBetween(900, 1100);
     assertThat(plan.faults()).allMatch(t -> t.at() >= 5 && t.at() < 1005);
-    RandomFaultMix one = new RandomFaultMix(3, 0, 100, 1, 1, 4, false, List.of(FaultKind.KILL));
-    assertThat(one.plan(1).all())
-        .allMatch(f -> f instanceof Fault.Kill k && !k.who().isServer() && k.downtime() >= 1);
+    RandomFaultMix one = new RandomFaultMix(0, 100, 1, 1, 4, false, List.of(FaultKind.KILL));
+    List<PeerId> live =
+        List.of(PeerId.SERVER, PeerId.worker(1), PeerId.worker(5), PeerId.worker(63));
+    Targets targets = new Targets(live, List.of(), Map.of("worker-5", Targets.ISOLATED));
+    assertThat(one.plan(1).all().map(f -> one.draw(((Fault.Drawn) f).key(), targets).orElseThrow()))
+        .allMatch(f -> f instanceof Fault.Kill k && k.downtime() >= 1)
+        .flatMap(FaultKind::names)
+        .containsOnly("worker-1", "worker-63");
   }
 }

@@ -303,7 +303,7 @@ final class DocumentationTest {
       Path file = Files.writeString(folder.resolve("block.conf"), block.text());
       try {
         if (block.text().startsWith("faults {")) {
-          FaultPlanReader.read(file, 2);
+          FaultPlanReader.read(file);
         } else {
           ConfigReader.read(file, Map.of());
         }

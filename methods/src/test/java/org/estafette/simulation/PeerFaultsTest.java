@@ -1,7 +1,6 @@
 package org.estafette.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -162,10 +161,13 @@ class PeerFaultsTest {
   }
 
   @Test
-  void faultsOfAServerShouldBeRefused() {
-    assertThatThrownBy(() -> run(3, new Fault.Kill(PeerId.SERVER, 1)))
-        .hasMessageContaining("there is no server");
-    assertThatThrownBy(() -> run(3, new Fault.Freeze(PeerId.worker(N), 1)))
-        .hasMessageContaining("worker-3");
+  void faultsOfAServerOrAnUnknownWorkerShouldChangeNothing() {
+    run(20);
+    List<Seen> undisturbed = List.copyOf(seen);
+    seen.clear();
+
+    run(20, new Fault.Kill(PeerId.SERVER, 1), new Fault.Freeze(PeerId.worker(N), 1));
+
+    assertThat(seen).isEqualTo(undisturbed);
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.protocol.ServerMessage;
@@ -20,6 +21,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultPlan;
 import org.estafette.fault.FaultTracker;
+import org.estafette.fault.Targets;
 import org.estafette.fault.VersionTriggers;
 import org.estafette.training.config.faultplan.FaultFormat;
 import org.estafette.training.run.PausableClock;
@@ -205,6 +207,16 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
           refuse(f, "a run uses only monotonic clocks, so the wall clock has no effect");
       case Fault.KillDriver f -> killDriver(f);
       case Fault.OfPart f -> strikePart(f);
+      case Fault.Drawn d ->
+          d.mix()
+              .draw(
+                  d.key(),
+                  new Targets(
+                      Stream.concat(Stream.of(PeerId.SERVER), workers.keySet().stream()).toList(),
+                      List.of(),
+                      Map.of()))
+              .ifPresentOrElse(this::dispatch, () -> refuse(d, "no worker is in reach"));
+      case Fault.Isolate _, Fault.OfNodes _ -> refuse(fault, "nodes are no targets in a real run");
       default -> begin(fault);
     }
   }

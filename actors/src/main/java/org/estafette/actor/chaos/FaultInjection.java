@@ -23,7 +23,6 @@ import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.faultplan.BundledFaultPlans;
 import org.estafette.training.config.faultplan.FaultPlanReader;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.fault.NodeFaults;
@@ -44,7 +43,6 @@ public final class FaultInjection implements FaultHooks {
 
   private static final long MAX_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private final int workers;
   private final FaultPlan plan;
   private final NodeFaults activeFaults = new NodeFaults("coordinator");
   private final CompletableFuture<ActorRef<FaultCoordinator.Message>> coordinator =
@@ -59,7 +57,7 @@ public final class FaultInjection implements FaultHooks {
   private Map<PeerId, List<HostInfo>> hostsOfWorkers = Map.of();
 
   private FaultInjection(RunConfig config) {
-    this.workers = config.workers().count();
+
     this.plan = ConfiguredFaults.plan(config);
   }
 
@@ -212,21 +210,7 @@ public final class FaultInjection implements FaultHooks {
   public CompletionStage<Reply> inject(String text, double now) {
     FaultPlan requested;
     try {
-      String named = FaultPlanReader.named(text);
-      requested =
-          named.isEmpty()
-              ? FaultPlanReader.one(text, now, workers)
-              : FaultPlanReader.read(
-                      BundledFaultPlans.find(named)
-                          .orElseThrow(() ->
-                              new ConfigException(
-                                  "plan = "
-                                      + named
-                                      + " (expected one of "
-                                      + String.join(", ", BundledFaultPlans.names())
-                                      + ")")),
-                      workers)
-                  .from(now);
+      requested = FaultPlanReader.request(text, now);
     } catch (ConfigException e) {
       return CompletableFuture.completedFuture(new Reply.Invalid(String.valueOf(e.getMessage())));
     }

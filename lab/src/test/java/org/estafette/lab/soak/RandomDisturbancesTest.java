@@ -51,6 +51,6 @@ class RandomDisturbancesTest {
         .filter(Disturbance.Injected.class::isInstance)
         .map(Disturbance.Injected.class::cast)
         .distinct()
-        .forEach(a -> assertThat(FaultPlanReader.one(a.json(), 0, 3)).as(a.json()).isNotNull());
+        .forEach(a -> assertThat(FaultPlanReader.request(a.json(), 0)).as(a.json()).isNotNull());
   }
 }

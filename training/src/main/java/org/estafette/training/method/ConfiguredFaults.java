@@ -16,9 +16,6 @@ public final class ConfiguredFaults {
    */
   public static FaultPlan plan(RunConfig config) {
     String file = config.faults().plan();
-    return file.isEmpty()
-        ? FaultPlan.NONE
-        : FaultPlanReader.read(
-            Path.of(file), config.workers().count() + config.simulation().nodes().size());
+    return file.isEmpty() ? FaultPlan.NONE : FaultPlanReader.read(Path.of(file));
   }
 }

@@ -413,7 +413,7 @@ public final class RunMonitor {
 
   /** A fault has begun, taken effect or ended. */
   public void fault(double at, FaultEvent event) {
-    PeerId who = FaultKind.named(event.fault()).stream().findFirst().orElse(null);
+    String who = FaultKind.names(event.fault()).stream().findFirst().orElse(null);
     if (event.fault() instanceof Fault.Kill kill && event.phase() == FaultEvent.Phase.BEGAN) {
       participants.killed(kill.who(), event.id());
     }
@@ -422,7 +422,7 @@ public final class RunMonitor {
             at,
             event.id(),
             FaultKind.of(event.fault()).word(),
-            who == null ? null : who.toString(),
+            who,
             event.phase().word(),
             event.text(),
             event.met()));

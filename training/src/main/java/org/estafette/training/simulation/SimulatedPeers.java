@@ -113,7 +113,11 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
                 parts.peers().longestStep(),
                 new Reports(id));
     peers.put(id, peer);
-    monitor.present(id);
+    if (started) {
+      monitor.decided(now(), new Decision.Joined(id, simulator.get().incarnation(slot)));
+    } else {
+      monitor.present(id);
+    }
     ledger.coordinator().members().admit(id, false, parts.engine().divides());
     membership.joined(id, secondsPerStep);
     if (started) {
@@ -236,7 +240,11 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
   @Override
   public void died(double at, PeerId who) {
     peers.remove(who);
-    leaving.remove(who);
+    if (leaving.remove(who)) {
+      monitor.workers().departs(who, "left gracefully", true);
+    }
+    int stepsLost = ledger.has(who) ? parts.config().localSteps().count() : 0;
+    monitor.decided(at, new Decision.Left(who, simulator.get().incarnation(who.slot()), stepsLost));
     membership.left(who, false, at);
     noteGraph();
     settle();

@@ -29,6 +29,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
+import org.estafette.simulation.FailureDetector;
 import org.estafette.simulation.Link;
 import org.estafette.simulation.Links;
 import org.estafette.simulation.MessageLoss;
@@ -122,7 +123,6 @@ public final class SimulatedRun implements AutoCloseable {
    * A run that has not started, with the configured faults.
    *
    * @param monitor receives the decisions of the server or, without one, of the workers
-   * @throws IllegalArgumentException if a fault names the server in a run without one
    * @throws ConfigException if this run cannot have its groups, its nodes or its lines
    */
   public SimulatedRun(RunParts parts, RunMonitor monitor) {
@@ -211,6 +211,10 @@ public final class SimulatedRun implements AutoCloseable {
             ? serverSimulator()
             : new PeerSimulator(
                 plan(), this::peer, pool::lease, peers, HistoryListener.NONE, monitor::fault);
+    simulator.detectWith(
+        FailureDetector.of(
+            config.network().cluster().quickDetection(),
+            text -> monitor.event(now(), Metric.RunKind.MEMBER, text)));
   }
 
   private Server newServer() {

@@ -181,6 +181,23 @@ public abstract class FaultyRuns {
   }
 
   @Test
+  void shouldListThoseWhoAreThereIfATargetIsAbsent() throws Exception {
+    Ended ended =
+        run(
+            """
+            list = [
+              { kind = kill, who = worker-7, at-version = 8 }
+              { kind = slow, who = n1, factor = 2, at-version = 8, seconds = 1 }
+            ]
+            """);
+    assertThat(ended.faults("not-carried-out").map(Metric.FaultRecord::worker))
+        .containsExactly("worker-7", "n1");
+    assertThat(ended.faults("not-carried-out"))
+        .allMatch(f -> f.reason().contains("is not in the run (expected one of server, worker-"));
+    assertThat(ended.faults("began")).isEmpty();
+  }
+
+  @Test
   void shouldReportFaultsThatCannotBeInjected() throws Exception {
     Ended ended =
         run(

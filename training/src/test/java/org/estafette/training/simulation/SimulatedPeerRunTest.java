@@ -204,9 +204,11 @@ final class SimulatedPeerRunTest {
                 settings));
     assertThat(faulty.end().localSteps()).isGreaterThanOrEqualTo(clean.end().localSteps());
     assertThat(faulty.metrics()).isNotEqualTo(clean.metrics());
-    assertThatThrownBy(
-            () -> run(withFaults("{ kind = kill, who = server, at = 1, downtime = 1 }", settings)))
-        .hasMessageContaining("there is no server");
+    assertThat(
+            run(withFaults("{ kind = kill, who = server, at = 1, downtime = 1 }", settings))
+                .metrics())
+        .anyMatch(m ->
+            m instanceof Metric.FaultRecord f && f.reason().contains("server is not in the run"));
   }
 
   private String[] withFaults(String list, String... settings) throws IOException {

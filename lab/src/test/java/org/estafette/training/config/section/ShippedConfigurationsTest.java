@@ -65,7 +65,7 @@ final class ShippedConfigurationsTest {
         .map(f ->
             DynamicTest.dynamicTest(
                 f.getFileName().toString(),
-                () -> assertThat(FaultPlanReader.read(f, 2).isEmpty()).isFalse()));
+                () -> assertThat(FaultPlanReader.read(f).isEmpty()).isFalse()));
   }
 
   @Test

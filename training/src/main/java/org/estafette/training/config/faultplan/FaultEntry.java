@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import org.estafette.algorithm.PeerId;
 import org.estafette.training.config.reference.UnknownKeyCheck;
 import org.estafette.training.config.setting.ConfigException;
 
 /** One section of a fault plan. Unknown keys are errors. */
 final class FaultEntry {
+  private static final String NAME = "server, worker-0, worker-1 …, or the name of a node";
+
   private final String path;
   private final ConfigObject section;
   private final Config values;
@@ -150,28 +151,25 @@ final class FaultEntry {
     return has(key) ? seconds(key, most) : otherwise;
   }
 
-  /** A participant: {@code server}, {@code worker-0}, {@code worker-1} … */
-  PeerId who(String key) {
-    String expected = "server, or worker-0, worker-1 …";
-    return who(key, text(key, expected), expected);
+  /** The name of a participant or of a node. */
+  String name(String key) {
+    return name(key, text(key, NAME), NAME);
   }
 
-  List<PeerId> all(String key) {
-    String expected = "a list of participants, for example [worker-0, worker-1]";
-    try {
-      List<PeerId> all =
-          values.getStringList(key).stream().map(name -> who(key, name, expected)).toList();
-      if (!all.isEmpty()) {
-        return all;
-      }
-    } catch (com.typesafe.config.ConfigException e) {
-      // Reported below.
+  List<String> names(String key) {
+    String expected = "a list of participants or nodes, for example [worker-0, worker-1]";
+    List<String> all = words(key, expected).stream().map(n -> name(key, n, expected)).toList();
+    if (all.isEmpty()) {
+      throw invalid(key, expected);
     }
-    throw invalid(key, expected);
+    return all;
   }
 
-  private PeerId who(String key, String name, String expected) {
-    return PeerId.named(name).orElseThrow(() -> invalid(key, expected));
+  private String name(String key, String name, String expected) {
+    if (!name.matches("[!-~]{1,200}")) {
+      throw invalid(key, expected);
+    }
+    return name;
   }
 
   List<String> words(String key, String expected) {

@@ -3,12 +3,15 @@ package org.estafette.training.config.faultplan;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
@@ -37,6 +40,7 @@ public final class FaultFormat {
     return Set.copyOf(
         switch (kind) {
           case KILL -> withParts("who", "downtime");
+          case ISOLATE -> List.of("who", "seconds");
           case FREEZE -> withParts("who", "seconds");
           case SLOW -> withParts("who", "factor", "seconds");
           case CUT -> List.of("from", "to", "both", "seconds");
@@ -56,7 +60,8 @@ public final class FaultFormat {
   }
 
   /**
-   * Reads the faults of one section: one, or two for a cut in both directions.
+   * Reads the faults of one section: one, or two for a cut in both directions. One that names nodes
+   * is only checked, and left for {@link #aim}.
    *
    * @param path of the section, for messages
    * @param more keys that are allowed besides the fault's own
@@ -73,41 +78,62 @@ public final class FaultFormat {
     known.add("kind");
     known.addAll(keys(kind));
     FaultEntry s = new FaultEntry(path, section, known);
-    List<Fault> faults = read(kind, s);
-    PartKind part = PARTS.stream().filter(p -> s.has(p.name())).findFirst().orElse(null);
-    if (part == null) {
+    List<String> names = new ArrayList<>();
+    // Any worker stands in for a node, so that the other keys are checked now.
+    List<Fault> faults =
+        read(
+            kind,
+            s,
+            name -> {
+              names.add(name);
+              return List.of(PeerId.named(name).orElse(PeerId.worker(0)));
+            });
+    if (names.stream().allMatch(name -> PeerId.named(name).isPresent())) {
       return faults;
     }
-    if (s.who("who").isServer()) {
-      throw s.invalid("who", "a worker, because the server has no " + part.name() + "s");
-    }
+    String source = section.render(ConfigRenderOptions.concise());
     return List.of(
-        new Fault.OfPart(part, (int) s.integer(part.name(), 0, LAST_PART), faults.getFirst()));
+        new Fault.OfNodes(
+            kind, names.stream().distinct().toList(), faults.getFirst().seconds(), source));
   }
 
-  private static List<Fault> read(FaultKind kind, FaultEntry s) {
+  /**
+   * The faults that one which names nodes stands for: one for each of their participants.
+   *
+   * @param participants those that a name stands for, at least one
+   */
+  public static List<Fault> aim(Fault.OfNodes fault, Function<String, List<PeerId>> participants) {
+    ConfigObject section = HoconFile.plain(fault.source(), "the fault").root();
+    return read(fault.kind(), new FaultEntry("fault", section, section.keySet()), participants);
+  }
+
+  private static List<Fault> read(
+      FaultKind kind, FaultEntry s, Function<String, List<PeerId>> named) {
+    Function<Function<PeerId, Fault>, List<Fault>> each =
+        fault ->
+            named.apply(s.name("who")).stream()
+                .map(who -> inPart(s, who, fault.apply(who)))
+                .toList();
     return switch (kind) {
       case KILL ->
-          List.of(
+          each.apply(who ->
               new Fault.Kill(
-                  s.who("who"),
+                  who,
                   s.has("downtime") && s.text("downtime", "").equals(NEVER)
                       ? Double.POSITIVE_INFINITY
                       : s.seconds("downtime", LONGEST, 0)));
-      case FREEZE -> List.of(new Fault.Freeze(s.who("who"), duration(s)));
-      case SLOW -> List.of(new Fault.Slow(s.who("who"), s.within("factor", 1, 1e6), duration(s)));
-      case CUT -> {
-        PeerId from = s.who("from");
-        PeerId to = s.who("to");
-        if (from.equals(to)) {
-          throw s.invalid("to", "a participant other than 'from'");
-        }
-        Fault one = new Fault.Cut(from, to, duration(s));
-        yield s.flag("both", false)
-            ? List.of(one, new Fault.Cut(to, from, duration(s)))
-            : List.of(one);
-      }
-      case PARTITION -> List.of(new Fault.Partition(Set.copyOf(s.all("side")), duration(s)));
+      case FREEZE -> each.apply(who -> new Fault.Freeze(who, duration(s)));
+      case SLOW -> each.apply(who -> new Fault.Slow(who, s.within("factor", 1, 1e6), duration(s)));
+      case CUT -> cuts(s, named);
+      case PARTITION ->
+          List.of(
+              new Fault.Partition(
+                  s.names("side").stream()
+                      .flatMap(name -> named.apply(name).stream())
+                      .collect(Collectors.toSet()),
+                  duration(s)));
+      case ISOLATE ->
+          List.of(new Fault.Isolate(s.name("who"), s.seconds("seconds", Fault.Isolate.LONGEST)));
       case LOSE -> List.of(new Fault.Lose(probability(s), duration(s)));
       case DELAY -> List.of(new Fault.Delay(s.seconds("most", LONGEST), duration(s)));
       case DUPLICATE -> List.of(new Fault.Duplicate(probability(s), duration(s)));
@@ -115,15 +141,48 @@ public final class FaultFormat {
           List.of(new Fault.Reorder(probability(s), s.seconds("most", LONGEST), duration(s)));
       case CORRUPT -> List.of(new Fault.Corrupt(probability(s), duration(s)));
       case POISON ->
-          List.of(
-              new Fault.Poison(
-                  s.who("who"), s.oneOf("venom", Fault.Corruption.class), duration(s)));
+          each.apply(
+              who -> new Fault.Poison(who, s.oneOf("venom", Fault.Corruption.class), duration(s)));
       case FILL_DISK -> List.of(new Fault.FillDisk(duration(s)));
       case FILL_SHM -> List.of(new Fault.FillShm(duration(s)));
-      case KILL_DRIVER -> List.of(new Fault.KillDriver(s.who("who")));
+      // A node has one driver, whichever of its participants is named.
+      case KILL_DRIVER -> each.apply(Fault.KillDriver::new).subList(0, 1);
       case SKEW_CLOCK ->
-          List.of(new Fault.SkewClock(s.who("who"), s.within("offset", -1e9, 1e9), duration(s)));
+          each.apply(who -> new Fault.SkewClock(who, s.within("offset", -1e9, 1e9), duration(s)));
     };
+  }
+
+  private static Fault inPart(FaultEntry s, PeerId who, Fault fault) {
+    PartKind part = PARTS.stream().filter(p -> s.has(p.name())).findFirst().orElse(null);
+    if (part == null) {
+      return fault;
+    }
+    if (PeerId.named(s.name("who")).isEmpty() || who.isServer()) {
+      throw s.invalid(
+          "who",
+          "a worker, because "
+              + (who.isServer() ? "the server" : "a node")
+              + " has no "
+              + part.name()
+              + "s");
+    }
+    return new Fault.OfPart(part, (int) s.integer(part.name(), 0, LAST_PART), fault);
+  }
+
+  private static List<Fault> cuts(FaultEntry s, Function<String, List<PeerId>> named) {
+    if (s.name("from").equals(s.name("to"))) {
+      throw s.invalid("to", "a participant other than 'from'");
+    }
+    List<Fault> cuts = new ArrayList<>();
+    for (PeerId from : named.apply(s.name("from"))) {
+      for (PeerId to : named.apply(s.name("to"))) {
+        cuts.add(new Fault.Cut(from, to, duration(s)));
+        if (s.flag("both", false)) {
+          cuts.add(new Fault.Cut(to, from, duration(s)));
+        }
+      }
+    }
+    return cuts;
   }
 
   private static double duration(FaultEntry s) {
@@ -173,6 +232,10 @@ public final class FaultFormat {
         m.put("who", f.who().toString());
         m.put("venom", f.venom().name().toLowerCase(Locale.ROOT));
       }
+      case Fault.Isolate f -> m.put("who", f.who());
+      case Fault.OfNodes _, Fault.Drawn _ ->
+          throw new IllegalArgumentException(
+              FaultKind.text(fault) + " (expected a fault that has been aimed)");
       case Fault.FillDisk f -> {}
       case Fault.FillShm f -> {}
       case Fault.KillDriver f -> m.put("who", f.who().toString());

@@ -30,14 +30,31 @@ public final class FaultPlanReader {
   /**
    * Reads a plan from a file.
    *
-   * @param workers number of workers in the run; faults may name only these
    * @throws ConfigException if the file cannot be read, a key is unknown or a value is out of range
    */
-  public static FaultPlan read(Path file, int workers) {
+  public static FaultPlan read(Path file) {
     Config config =
         HoconFile.parse(
             file, "fault plan", "; conf/faults has some, docs/testing.md says how to write one");
-    return plan(config, file.toString(), workers);
+    return plan(config, file.toString());
+  }
+
+  /**
+   * Reads what is asked of a running run: one fault, or {@code { plan = NAME }} for a bundled plan.
+   *
+   * @param now seconds since the run began, from which times count
+   * @throws ConfigException if it is neither
+   */
+  public static FaultPlan request(String text, double now) {
+    String named = named(text);
+    if (named.isEmpty()) {
+      return one(text, now);
+    }
+    String known = String.join(", ", BundledFaultPlans.names());
+    return read(BundledFaultPlans.find(named)
+            .orElseThrow(
+                () -> new ConfigException("plan = " + named + " (expected one of " + known + ")")))
+        .from(now);
   }
 
   /**
@@ -46,12 +63,12 @@ public final class FaultPlanReader {
    *
    * @param now seconds since the run began, from which {@code at} counts
    */
-  public static FaultPlan one(String text, double now, int workers) {
+  static FaultPlan one(String text, double now) {
     Config config = HoconFile.parse(text, "the fault");
     List<FaultPlan.Timed> timed = new ArrayList<>();
     List<FaultPlan.AtVersion> versioned = new ArrayList<>();
     fault("fault", config.root(), now, timed, versioned);
-    return checked(new FaultPlan(0, timed, versioned), "the fault", workers);
+    return new FaultPlan(0, timed, versioned);
   }
 
   /**
@@ -60,14 +77,14 @@ public final class FaultPlanReader {
    *
    * @throws ConfigException if the text is not HOCON, or has other keys besides {@code plan}
    */
-  public static String named(String text) {
+  static String named(String text) {
     ConfigObject asked = HoconFile.parse(text, "the fault").root();
     return asked.containsKey("plan")
         ? new FaultEntry("fault", asked, Set.of("plan")).text("plan", "the name of a plan")
         : "";
   }
 
-  static FaultPlan plan(Config config, String what, int workers) {
+  static FaultPlan plan(Config config, String what) {
     for (String top : config.root().keySet()) {
       if (!top.equals("faults")) {
         throw new ConfigException(
@@ -102,21 +119,12 @@ public final class FaultPlanReader {
       if (!(root.get("random") instanceof ConfigObject random)) {
         throw s.invalid("random", "a section { mean-between = 5s, … }");
       }
-      timed.addAll(random(random, workers).plan(seed).faults());
+      timed.addAll(random(random).plan(seed).faults());
     }
     FaultPlan plan = new FaultPlan(seed, timed, versioned);
     if (plan.isEmpty()) {
       throw new ConfigException(
           what + " has no fault (expected faults.list, faults.random, or both)");
-    }
-    return checked(plan, what, workers);
-  }
-
-  private static FaultPlan checked(FaultPlan plan, String what, int workers) {
-    try {
-      plan.check(workers);
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException(what + ": " + e.getMessage());
     }
     return plan;
   }
@@ -143,7 +151,7 @@ public final class FaultPlanReader {
     }
   }
 
-  private static RandomFaultMix random(ConfigObject section, int workers) {
+  private static RandomFaultMix random(ConfigObject section) {
     FaultEntry s = new FaultEntry("faults.random", section, RANDOM);
     double least = s.seconds("least", FaultFormat.LONGEST, 1);
     double most = s.seconds("most", FaultFormat.LONGEST, Math.max(least, 5));
@@ -159,7 +167,6 @@ public final class FaultPlanReader {
       throw s.invalid("for", "above 0 s, and no more than 100000 times faults.random.mean-between");
     }
     return new RandomFaultMix(
-        workers,
         s.seconds("from", FaultFormat.LONGEST, 0),
         length,
         meanBetween,

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.estafette.algorithm.PeerId;
@@ -24,7 +26,7 @@ final class FaultPlanReaderTest {
   private static final PeerId W1 = PeerId.worker(1);
 
   private static FaultPlan list(String faults) {
-    return parsePlan("faults { list = [" + faults + "] }", 4);
+    return parsePlan("faults { list = [" + faults + "] }");
   }
 
   static Stream<Fault> oneOfEachKind() {
@@ -41,6 +43,7 @@ final class FaultPlanReaderTest {
         new Fault.Reorder(0.125, 0.5, 3),
         new Fault.Corrupt(0.125, 3),
         new Fault.Poison(W1, Fault.Corruption.SIGN, 3),
+        new Fault.Isolate("n1", 3),
         new Fault.FillDisk(3),
         new Fault.FillShm(3),
         new Fault.KillDriver(W1),
@@ -76,14 +79,36 @@ final class FaultPlanReaderTest {
   }
 
   @Test
+  void aNodeShouldStandForAllItsWorkers() {
+    PeerId w2 = PeerId.worker(2);
+    FaultPlan plan =
+        list(
+            """
+            { kind = kill, who = n1, at = 1, downtime = 2 }
+            { kind = cut, from = n1, to = server, at = 2, seconds = 3 }
+            { kind = partition, side = [n1, server], at = 3, seconds = 3 }
+            """);
+    Map<String, List<PeerId>> named =
+        Map.of("n1", List.of(W1, w2), "server", List.of(PeerId.SERVER));
+
+    assertThat(plan.all().flatMap(f -> FaultFormat.aim((Fault.OfNodes) f, named::get).stream()))
+        .containsExactly(
+            new Fault.Kill(W1, 2),
+            new Fault.Kill(w2, 2),
+            new Fault.Cut(W1, PeerId.SERVER, 3),
+            new Fault.Cut(w2, PeerId.SERVER, 3),
+            new Fault.Partition(Set.of(W1, w2, PeerId.SERVER), 3));
+  }
+
+  @Test
   void shouldDrawRandomFaultsFromTheSeed() {
     String random =
         "random { from = 1s, for = 1 minute, mean-between = 2, least = 1, most = 2, kinds = [lose]"
             + " }";
-    FaultPlan plan = parsePlan("faults { seed = 5, " + random + " }", 4);
+    FaultPlan plan = parsePlan("faults { seed = 5, " + random + " }");
     assertThat(plan.seed()).isEqualTo(5);
-    assertThat(plan.faults()).isNotEmpty().allMatch(t -> t.fault() instanceof Fault.Lose);
-    assertThat(parsePlan("faults { seed = 6, " + random + " }", 4)).isNotEqualTo(plan);
+    assertThat(plan.faults()).isNotEmpty().allMatch(t -> FaultKind.of(t.fault()) == FaultKind.LOSE);
+    assertThat(parsePlan("faults { seed = 6, " + random + " }")).isNotEqualTo(plan);
   }
 
   @ParameterizedTest
@@ -100,8 +125,9 @@ final class FaultPlanReaderTest {
         "{kind=fill-disk, seconds=1} | faults.list[0].at is missing | at-version",
         "{kind=fill-disk, seconds=1, at=1, at-version=1} | at = 1 | not both",
         "{kind=fill-disk, seconds=1, at-version=0} | at-version = 0 | whole number, 1",
-        "{kind=kill, who=worker-4, at=1} | worker-4 | one of 4 workers",
-        "{kind=kill, who=me, at=1} | who = me | server, or worker-0",
+        "{kind=slow, who=n1, at=1, seconds=1} | factor is missing | a number",
+        "{kind=isolate, who=n1, at=1, seconds=2h} | seconds = 2h | 0 … 3600",
+        "{kind=kill, who=m e, at=1} | who = m e | the name of a node",
         "{kind=poison, who=worker-0, venom=arsenic, at=1, seconds=1} | arsenic | nan, infinite",
         "{kind=cut, from=worker-1, to=worker-1, at=1, seconds=1} | to = worker-1 | other than",
         "{kind=partition, side=[], at=1, seconds=1} | side | a list of participants",
@@ -127,7 +153,7 @@ final class FaultPlanReaderTest {
         "faults { list = [ | not valid HOCON | ",
       })
   void shouldRefuseWhatIsNoPlan(String text, String where, String expected) {
-    var thrown = assertThatThrownBy(() -> parsePlan(text, 4));
+    var thrown = assertThatThrownBy(() -> parsePlan(text));
     thrown.isInstanceOf(ConfigException.class).hasMessageContaining(where);
     if (expected != null) {
       thrown.hasMessageContaining(expected);
@@ -139,27 +165,27 @@ final class FaultPlanReaderTest {
     String text =
         "\uFEFFfaults {\r\n  list = [{ kind = kill-driver, who = worker-0, at = 5 }]\r\n}";
     Path file = Files.write(dir.resolve("plan.conf"), text.getBytes(StandardCharsets.UTF_16LE));
-    assertThat(FaultPlanReader.read(file, 1).faults()).hasSize(1);
+    assertThat(FaultPlanReader.read(file).faults()).hasSize(1);
   }
 
   @Test
   void shouldNameTheFileThatIsNotThere(@TempDir Path dir) throws Exception {
-    assertThatThrownBy(() -> FaultPlanReader.read(dir.resolve("none.conf"), 2))
+    assertThatThrownBy(() -> FaultPlanReader.read(dir.resolve("none.conf")))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("none.conf");
     Path file = Files.writeString(dir.resolve("p.conf"), "faults { list = [{kind = x, at = 1}] }");
-    assertThatThrownBy(() -> FaultPlanReader.read(file, 2))
+    assertThatThrownBy(() -> FaultPlanReader.read(file))
         .hasMessageContaining("p.conf: 1")
         .hasMessageContaining("one of kill");
   }
 
   @Test
   void shouldTakeOneFaultForNowLaterOrAVersionAndThePlansThatComeAlongByName() {
-    assertThat(FaultPlanReader.one("{\"kind\": \"fill-disk\", \"seconds\": 2}", 7, 2).faults())
+    assertThat(FaultPlanReader.one("{\"kind\": \"fill-disk\", \"seconds\": 2}", 7).faults())
         .containsExactly(new FaultPlan.Timed(7, new Fault.FillDisk(2)));
-    assertThat(FaultPlanReader.one("kind=fill-disk, seconds=2, at=3", 7, 2).faults())
+    assertThat(FaultPlanReader.one("kind=fill-disk, seconds=2, at=3", 7).faults())
         .containsExactly(new FaultPlan.Timed(10, new Fault.FillDisk(2)));
-    assertThat(FaultPlanReader.one("kind=fill-disk, seconds=2, at-version=3", 7, 2).versioned())
+    assertThat(FaultPlanReader.one("kind=fill-disk, seconds=2, at-version=3", 7).versioned())
         .containsExactly(new FaultPlan.AtVersion(3, new Fault.FillDisk(2)));
     assertThat(FaultPlanReader.named("{\"plan\": \"lossy\"}")).isEqualTo("lossy");
     assertThat(FaultPlanReader.named("kind=kill")).isEmpty();
@@ -168,7 +194,7 @@ final class FaultPlanReaderTest {
         .hasMessageContaining("fault.kind");
   }
 
-  private static FaultPlan parsePlan(String text, int workers) {
-    return FaultPlanReader.plan(HoconFile.parse(text, "the plan"), "the plan", workers);
+  private static FaultPlan parsePlan(String text) {
+    return FaultPlanReader.plan(HoconFile.parse(text, "the plan"), "the plan");
   }
 }
