@@ -18,6 +18,11 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
     figures = List.copyOf(figures);
   }
 
+  /** As {@link String#format}, in English. */
+  public static String text(String format, Object... values) {
+    return String.format(Locale.ROOT, format, values);
+  }
+
   /** Whether every claim holds. */
   public boolean hold() {
     return claims.stream().allMatch(Claim::holds);

@@ -100,6 +100,13 @@ public final class LockStep implements AutoCloseable {
     rounds++;
   }
 
+  /** So many rounds. */
+  public void rounds(int count) {
+    for (int t = 0; t < count; t++) {
+      round();
+    }
+  }
+
   /** Delivers what is not lost, and lets those that still wait time out. */
   private void deliver() {
     do {

@@ -1,6 +1,6 @@
 package org.estafette.lab.experiment;
 
-import static org.estafette.lab.experiment.RelayQuadratics.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
 import java.util.ArrayList;
 import java.util.Collections;

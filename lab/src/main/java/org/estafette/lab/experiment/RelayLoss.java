@@ -1,6 +1,6 @@
 package org.estafette.lab.experiment;
 
-import static org.estafette.lab.experiment.RelayQuadratics.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -78,9 +78,7 @@ public final class RelayLoss implements Experiment {
       long seed = firstSeed + 1 + s;
       try (LockStep run =
           c.start(task, RATE * c.correction(), sigma, MessageLoss.of(lost, seed), seed)) {
-        for (int t = 0; t < 1000; t++) {
-          run.round();
-        }
+        run.rounds(1000);
         for (int t = 0; t < 500; t++) {
           run.round();
           error += task.error(run.mean());

@@ -1,6 +1,6 @@
 package org.estafette.lab.experiment;
 
-import static org.estafette.lab.experiment.RelayQuadratics.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -116,13 +116,9 @@ public final class RelayNeighbours implements Experiment {
       Sampled sampled = new Sampled(key, step);
       try (LockStep run =
           MethodVariant.gossip(kind, N, D).lockStep(sampled, MessageLoss.NONE, start)) {
-        for (int t = 0; t < settle; t++) {
-          run.round();
-        }
+        run.rounds(settle);
         double before = Math.log(meanSquare(run));
-        for (int t = 0; t < rounds; t++) {
-          run.round();
-        }
+        run.rounds(rounds);
         sum += (before - Math.log(meanSquare(run))) / rounds;
       }
     }

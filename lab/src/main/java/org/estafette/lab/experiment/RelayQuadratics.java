@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +44,7 @@ public final class RelayQuadratics implements Experiment {
   private static final String TRACKING = "gradient tracking ring";
 
   /** Tuned rounds: n, then method, then ζ². */
-  private static final class Rounds {
+  private static final class Tuned {
     final Map<Integer, Map<String, Map<Double, LearningRateSearch>>> all = new TreeMap<>();
 
     void put(int n, String method, double zeta2, LearningRateSearch tuning) {
@@ -90,7 +92,7 @@ public final class RelayQuadratics implements Experiment {
   public ExperimentResult run(Effort effort, Progress progress) {
     int[] sizes = {8, 16, 32};
     double[] zetas = effort.quick() ? new double[] {0, 1} : new double[] {0, 0.01, 0.1, 1, 10};
-    Rounds rounds = tune(sizes, zetas, effort, progress);
+    Tuned rounds = tune(sizes, zetas, effort, progress);
     List<Claim> claims = new ArrayList<>();
     List<Table> tables = new ArrayList<>();
     List<Figure> figures = new ArrayList<>();
@@ -106,8 +108,8 @@ public final class RelayQuadratics implements Experiment {
     return new ExperimentResult(claims, tables, figures);
   }
 
-  private static Rounds tune(int[] sizes, double[] zetas, Effort effort, Progress progress) {
-    Rounds rounds = new Rounds();
+  private static Tuned tune(int[] sizes, double[] zetas, Effort effort, Progress progress) {
+    Tuned rounds = new Tuned();
     for (int n : sizes) {
       for (MethodVariant c : MethodVariant.compared(n)) {
         StringBuilder line = new StringBuilder("n=" + n + " " + c.name() + ": rounds");
@@ -131,7 +133,7 @@ public final class RelayQuadratics implements Experiment {
         .toList();
   }
 
-  private static void claims(Rounds rounds, int[] sizes, double[] zetas, List<Claim> claims) {
+  private static void claims(Tuned rounds, int[] sizes, double[] zetas, List<Claim> claims) {
     int n = sizes[sizes.length - 1];
     for (String method : List.of(CHAIN, TREE, STAR)) {
       double allowed = 0.15;
@@ -197,7 +199,7 @@ public final class RelayQuadratics implements Experiment {
     }
   }
 
-  private static Table table(Rounds rounds, int n, double[] zetas) {
+  private static Table table(Tuned rounds, int n, double[] zetas) {
     List<String> headers = new ArrayList<>(List.of("method"));
     for (double zeta2 : zetas) {
       headers.add("rounds ζ²=" + number(zeta2));
@@ -225,7 +227,7 @@ public final class RelayQuadratics implements Experiment {
         rows);
   }
 
-  private static Figure figure(Rounds rounds, int n) {
+  private static Figure figure(Tuned rounds, int n) {
     List<Series> series = new ArrayList<>();
     rounds
         .of(n)
@@ -324,9 +326,7 @@ public final class RelayQuadratics implements Experiment {
 
   private static double error(MethodVariant c, RandomQuadratics task, double rate) {
     try (LockStep run = c.start(task, rate)) {
-      for (int t = 0; t < PLATEAU_ROUNDS; t++) {
-        run.round();
-      }
+      run.rounds(PLATEAU_ROUNDS);
       return task.error(run.mean());
     }
   }
@@ -400,9 +400,7 @@ public final class RelayQuadratics implements Experiment {
     for (int s = 0; s < seeds; s++) {
       double rate = RATE * c.correction();
       try (LockStep run = c.start(task, rate, sigma, MessageLoss.NONE, firstSeed + 1 + s)) {
-        for (int t = 0; t < 1000; t++) {
-          run.round();
-        }
+        run.rounds(1000);
         for (int t = 0; t < 1000; t++) {
           run.round();
           sum += task.error(run.mean());
@@ -454,10 +452,6 @@ public final class RelayQuadratics implements Experiment {
       }
       return error;
     }
-  }
-
-  static String text(String format, Object... values) {
-    return String.format(Locale.ROOT, format, values);
   }
 
   static String number(double value) {

@@ -1,7 +1,7 @@
 package org.estafette.lab.experiment;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
 import static org.estafette.lab.experiment.RelayQuadratics.number;
-import static org.estafette.lab.experiment.RelayQuadratics.text;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -91,7 +91,7 @@ final class Compression implements Experiment {
           goals(runs.getFirst(), runs.get(1), runs.getLast()), tables, figures);
     }
     ExperimentResult methods =
-        new ClaimsExperiment(name(), about(), CompressionClaims.class).run(effort, progress);
+        new ClaimsExperiment(name(), about(), CompressionClaims.all()).run(effort, progress);
     tables.addAll(methods.tables());
     return new ExperimentResult(methods.claims(), tables, figures);
   }

@@ -56,13 +56,13 @@ public final class Experiments {
                   "optimizers",
                   "Checks the published claims about optimizers and schedules, each on a small"
                       + " problem.",
-                  OptimizerClaims.class)),
+                  OptimizerClaims.all())),
           new Entry(
               new ClaimsExperiment(
                   "models",
                   "Checks the published claims about models, losses and training data, each over"
                       + " several seeds.",
-                  ModelClaims.class)),
+                  ModelClaims.all())),
           new Entry(new Regions()),
           onText(Stages::new),
           onText(PathComparison::new),

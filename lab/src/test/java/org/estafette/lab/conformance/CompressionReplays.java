@@ -10,11 +10,11 @@ import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.train.Momentum;
 import org.estafette.algorithm.train.ReferenceTrainer;
-import org.estafette.lab.experiment.compression.CompressedRounds;
+import org.estafette.lab.experiment.Rounds;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.lab.experiment.compression.Compressor;
 import org.estafette.lab.experiment.compression.Compressors;
 import org.estafette.lab.experiment.compression.LossySender;
-import org.estafette.lab.experiment.compression.Sender;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
@@ -169,7 +169,7 @@ final class CompressionReplays {
               (int) x.length(), objective, s -> rate, new Momentum(momentum, false, 0)));
     }
     LinearOuter server = new LinearOuter(new Rules.Sgd(1), x.length(), Precision.FLOAT64);
-    CompressedRounds run = new CompressedRounds(x, workers, recorded, server);
+    Rounds run = new Rounds(x, workers, server).through(recorded::get);
     boolean shifted = name.endsWith("_bias_corrected");
     for (int step = 0; step < expected.size(); step++) {
       if (averagedEvery > 0 && (step + 1) % averagedEvery == 0) {

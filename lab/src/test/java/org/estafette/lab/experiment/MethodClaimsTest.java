@@ -3,7 +3,7 @@ package org.estafette.lab.experiment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.ServiceLoader;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
@@ -20,29 +20,28 @@ class MethodClaimsTest {
   @TestFactory
   @Tag("nightly")
   Stream<DynamicTest> theClaimsOfOptimizersShouldHold() {
-    return holding(OptimizerClaims.class);
+    return holding(OptimizerClaims.all());
   }
 
   @TestFactory
   @Tag("nightly")
   Stream<DynamicTest> theClaimsOfCompressionShouldHold() {
-    return holding(CompressionClaims.class);
+    return holding(CompressionClaims.all());
   }
 
   @TestFactory
   @Tag("nightly")
   Stream<DynamicTest> theClaimsOfModelsShouldHold() {
-    return holding(ModelClaims.class);
+    return holding(ModelClaims.all());
   }
 
-  private static Stream<DynamicTest> holding(Class<? extends MethodClaims> kind) {
-    return ServiceLoader.load(kind).stream()
-        .map(ServiceLoader.Provider::get)
+  private static Stream<DynamicTest> holding(Map<String, MethodClaims> methods) {
+    return methods.entrySet().stream()
         .map(method ->
             DynamicTest.dynamicTest(
-                method.method(),
+                method.getKey(),
                 () ->
-                    assertThat(method.measure(new Effort(true, 0)))
+                    assertThat(method.getValue().measure(new Effort(true, 0)))
                         .isNotEmpty()
                         .allSatisfy(c ->
                             assertThat(c.holds()).as(c.text() + ": " + c.measured()).isTrue())));
@@ -51,7 +50,7 @@ class MethodClaimsTest {
   @Test
   void theTableShouldHaveEveryVerdict() {
     ExperimentResult result =
-        new ClaimsExperiment("x", "about x", List.of(claiming("b", true), claiming("A", false)))
+        new ClaimsExperiment("x", "about x", Map.of("b", claiming(true), "A", claiming(false)))
             .run(new Effort(true, 0), _ -> {});
     assertThat(result.tables().getFirst().rows())
         .containsExactly(
@@ -60,17 +59,7 @@ class MethodClaimsTest {
     assertThat(result.claims()).extracting(Claim::holds).containsExactly(false, true);
   }
 
-  private static MethodClaims claiming(String name, boolean holds) {
-    return new MethodClaims() {
-      @Override
-      public String method() {
-        return name;
-      }
-
-      @Override
-      public List<Claim> measure(Effort effort) {
-        return List.of(new Claim("is better", "1 against 2", holds));
-      }
-    };
+  private static MethodClaims claiming(boolean holds) {
+    return _ -> List.of(new Claim("is better", "1 against 2", holds));
   }
 }

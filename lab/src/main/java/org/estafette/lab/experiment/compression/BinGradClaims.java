@@ -1,24 +1,18 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
 import org.estafette.algorithm.codec.OneBitProvider;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 
 /** One bit per element: BinGrad-b against signs scaled by the mean magnitude. */
-@AutoService(CompressionClaims.class)
-public final class BinGradClaims implements CompressionClaims {
+final class BinGradClaims implements CompressionClaims {
   private static final int SAMPLES = 1 << 14;
-
-  @Override
-  public String method() {
-    return "BinGrad-b";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

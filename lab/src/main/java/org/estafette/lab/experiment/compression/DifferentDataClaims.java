@@ -1,21 +1,14 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 
 /** D-QSGD, and the two remedies for workers whose data differ (arXiv 2009.02388). */
-@AutoService(CompressionClaims.class)
-public final class DifferentDataClaims implements CompressionClaims {
+final class DifferentDataClaims implements CompressionClaims {
   private static final int DIMENSION = 64;
   private static final int KEPT = 6;
-
-  @Override
-  public String method() {
-    return "D-QSGD";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

@@ -7,6 +7,7 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.SentPush;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;

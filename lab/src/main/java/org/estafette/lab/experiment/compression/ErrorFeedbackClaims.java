@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.codec.TopKProvider;
@@ -10,15 +9,9 @@ import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Layout;
 
 /** Top-k with error feedback against unbiased compression, on workers whose data differ. */
-@AutoService(CompressionClaims.class)
-public final class ErrorFeedbackClaims implements CompressionClaims {
+final class ErrorFeedbackClaims implements CompressionClaims {
   private static final int DIMENSION = 64;
   private static final int KEPT = 6;
-
-  @Override
-  public String method() {
-    return "error feedback";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

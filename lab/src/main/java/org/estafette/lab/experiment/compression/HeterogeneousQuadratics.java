@@ -1,15 +1,12 @@
 package org.estafette.lab.experiment.compression;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.IntFunction;
-import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
-import org.estafette.algorithm.train.ReferenceTrainer;
+import org.estafette.algorithm.train.Sgd;
+import org.estafette.lab.experiment.Rounds;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.Float64Vector;
-import org.estafette.memory.Precision;
 
 /**
  * Workers with functions ½Σ aₖᵢxᵢ² − bₖᵢxᵢ whose gradients at the common optimum are far from 0,
@@ -43,16 +40,10 @@ final class HeterogeneousQuadratics {
 
   /** SGD's squared distance to the optimum, averaged over the last quarter of the steps. */
   double floor(IntFunction<Sender> senders) {
-    int n = optimum.length;
-    List<ReferenceTrainer> workers = new ArrayList<>();
-    List<Sender> each = new ArrayList<>();
-    for (int k = 0; k < curvature.length; k++) {
-      workers.add(new ReferenceTrainer(n, this::gradient, t -> RATE));
-      each.add(senders.apply(k));
-    }
-    Float64Vector x = Float64Vector.zeros(n);
-    LinearOuter server = new LinearOuter(new Rules.Sgd(1), n, Precision.FLOAT64);
-    return new CompressedRounds(x, workers, each, server)
+    Float64Vector x = Float64Vector.zeros(optimum.length);
+    var workers = Rounds.workers(curvature.length, x, this::gradient, new Sgd(0), RATE);
+    return new Rounds(x, workers, Rounds.averaging(x))
+        .through(senders)
         .rounds(STEPS, 1, STEPS / 4, () -> squaredDistance(x));
   }
 

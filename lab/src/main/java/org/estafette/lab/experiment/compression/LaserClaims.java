@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.function.Supplier;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rates;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.methods.peer.gossip.MatrixSlice;
@@ -17,19 +17,13 @@ import org.estafette.methods.peer.gossip.MatrixSlice;
  * LASER against uncompressed gradients over the same noisy channel, each at its best learning rate.
  * The target is a matrix of rank 2.
  */
-@AutoService(CompressionClaims.class)
-public final class LaserClaims implements CompressionClaims {
+final class LaserClaims implements CompressionClaims {
   private static final int ROWS = 200;
   private static final int COLUMNS = 150;
   private static final int STEPS = 150;
   private static final double[] RATES = {0.0033, 0.01, 0.02, 0.03, 0.25};
   private static final MatrixSlice MATRIX =
       MatrixSlice.of(Layout.builder().add("x", ROWS, COLUMNS).build(), 2).getFirst();
-
-  @Override
-  public String method() {
-    return "LASER";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -82,21 +76,20 @@ public final class LaserClaims implements CompressionClaims {
   /** The lowest relative loss over several learning rates. */
   private static double best(
       Float64Vector truth, Supplier<BiConsumer<Float64Vector, Float64Vector>> exchange) {
-    double best = Double.POSITIVE_INFINITY;
-    for (double rate : RATES) {
-      BiConsumer<Float64Vector, Float64Vector> sent = exchange.get();
-      Float64Vector x = Float64Vector.zeros(truth.length());
-      Float64Vector gradient = Float64Vector.zeros(truth.length());
-      Float64Vector arrived = Float64Vector.zeros(truth.length());
-      for (int step = 0; step < STEPS; step++) {
-        gradient.difference(x, truth);
-        sent.accept(gradient, arrived);
-        x.axpy(-rate, arrived);
-      }
-      gradient.difference(x, truth);
-      double loss = gradient.squaredNorm() / truth.squaredNorm();
-      best = loss < best ? loss : best;
-    }
-    return best;
+    return Rates.lowest(
+        RATES,
+        rate -> {
+          BiConsumer<Float64Vector, Float64Vector> sent = exchange.get();
+          Float64Vector x = Float64Vector.zeros(truth.length());
+          Float64Vector gradient = Float64Vector.zeros(truth.length());
+          Float64Vector arrived = Float64Vector.zeros(truth.length());
+          for (int step = 0; step < STEPS; step++) {
+            gradient.difference(x, truth);
+            sent.accept(gradient, arrived);
+            x.axpy(-rate, arrived);
+          }
+          gradient.difference(x, truth);
+          return gradient.squaredNorm() / truth.squaredNorm();
+        });
   }
 }

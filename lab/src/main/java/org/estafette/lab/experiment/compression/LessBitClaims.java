@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.peer.GraphView;
@@ -19,19 +18,13 @@ import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
 
 /** LessBit on a ring of eight workers with different quadratics of 40 parameters. */
-@AutoService(CompressionClaims.class)
-public final class LessBitClaims implements CompressionClaims {
+final class LessBitClaims implements CompressionClaims {
   /** Rounds after which a run is abandoned. */
   private static final int LIMIT = 4000;
 
   private static final int WORKERS = 8;
   private static final int DIMENSION = 40;
   private static final double RATE = 0.3;
-
-  @Override
-  public String method() {
-    return "LessBit";
-  }
 
   /** Each with a θ that suits it. */
   @Override

@@ -1,6 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
 import java.util.List;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 

@@ -1,13 +1,14 @@
 package org.estafette.lab.experiment.compression;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.IntFunction;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.random.CounterRandom;
-import org.estafette.algorithm.train.ReferenceTrainer;
+import org.estafette.algorithm.train.Sgd;
+import org.estafette.lab.experiment.Rates;
+import org.estafette.lab.experiment.Rounds;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
@@ -41,24 +42,15 @@ final class MatrixRegression {
 
   /** The lowest final loss over several learning rates, relative to the initial loss. */
   double best(IntFunction<? extends Sender> senders) {
-    double best = Double.POSITIVE_INFINITY;
-    for (double rate : RATES) {
-      double loss = loss(senders, rate);
-      best = loss < best ? loss : best;
-    }
-    return best;
+    return Rates.lowest(RATES, rate -> loss(senders, rate));
   }
 
   private double loss(IntFunction<? extends Sender> senders, double rate) {
     Float64Vector x = Float64Vector.zeros(LAYOUT.length());
-    List<ReferenceTrainer> workers = new ArrayList<>();
-    List<Sender> each = new ArrayList<>();
-    for (int k = 0; k < WORKERS; k++) {
-      workers.add(new ReferenceTrainer((int) x.length(), this::gradient, t -> rate));
-      each.add(senders.apply(k));
-    }
+
     LinearOuter server = new LinearOuter(new Rules.Nesterov(1, 0.9), x.length(), Precision.FLOAT64);
-    return new CompressedRounds(x, workers, each, server)
+    return new Rounds(x, Rounds.workers(WORKERS, x, this::gradient, new Sgd(0), rate), server)
+        .through(senders)
         .rounds(STEPS, 1, STEPS / 10, () -> loss(x));
   }
 

@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.compression;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.estafette.algorithm.data.Partition;
@@ -9,6 +8,8 @@ import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.Momentum;
 import org.estafette.lab.experiment.Experiment.Effort;
+import org.estafette.lab.experiment.Rounds;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.Float32Vector;
 
 /** Four workers that learn a {@link RandomNetwork} in rounds of 20 steps. */
@@ -35,14 +36,12 @@ final class NetworkRuns implements AutoCloseable {
   /** The excess loss that a run ends with. */
   double loss(OuterRule rule, IntFunction<? extends Sender> senders) {
     List<DeviceTrainer> workers = workers();
-    List<Sender> each = new ArrayList<>();
-    for (int k = 0; k < WORKERS; k++) {
-      each.add(senders.apply(k));
-    }
+
     Float32Vector x = task.start();
     LinearOuter server = new LinearOuter(rule, x.length(), x.precision());
     double loss =
-        new CompressedRounds(x, workers, each, server)
+        new Rounds(x, workers, server)
+            .through(senders)
             .rounds(STEPS / LOCAL_STEPS, LOCAL_STEPS, 1, () -> task.excess(x));
     workers.forEach(DeviceTrainer::close);
     return loss;

@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,17 +11,11 @@ import org.estafette.memory.Layout;
 import org.estafette.methods.codec.OrqProvider;
 
 /** Levels fitted to the data against evenly spaced ones, both with stochastic rounding. */
-@AutoService(CompressionClaims.class)
-public final class OrqClaims implements CompressionClaims {
+final class OrqClaims implements CompressionClaims {
   private static final int SAMPLES = 1 << 14;
 
   /** The codec's block size: each block has its own levels. */
   private static final int BLOCK = 2048;
-
-  @Override
-  public String method() {
-    return "ORQ";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

@@ -1,20 +1,15 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.Float64Vector;
 import org.estafette.methods.codec.PowerProvider;
 
 /** Rank-2 approximation, with and without error feedback, each at its best learning rate. */
-@AutoService(CompressionClaims.class)
-public final class PowerSgdClaims implements CompressionClaims {
-  @Override
-  public String method() {
-    return "PowerSGD";
-  }
+final class PowerSgdClaims implements CompressionClaims {
 
   @Override
   public List<Claim> measure(Effort effort) {

@@ -2,6 +2,7 @@ package org.estafette.lab.experiment.compression;
 
 import java.util.function.DoubleUnaryOperator;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.Float64Vector;
 
 /** Random vectors, and a sender's error on them. */

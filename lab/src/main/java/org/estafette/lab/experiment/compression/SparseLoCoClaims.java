@@ -1,24 +1,18 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.codec.TopKProvider;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 
 /** The largest elements in two bits, with error feedback instead of outer momentum. */
-@AutoService(CompressionClaims.class)
-public final class SparseLoCoClaims implements CompressionClaims {
+final class SparseLoCoClaims implements CompressionClaims {
   private static final Map<String, Object> OPTIONS = Map.of("share", 1 / 64.0);
-
-  @Override
-  public String method() {
-    return "SparseLoCo";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

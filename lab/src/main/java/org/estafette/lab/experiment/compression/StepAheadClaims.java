@@ -1,32 +1,24 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Partition;
-import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.Momentum;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float32Vector;
 
 /** Error feedback with gradients taken at x − e, and with errors averaged across workers. */
-@AutoService(CompressionClaims.class)
-public final class StepAheadClaims implements CompressionClaims {
+final class StepAheadClaims implements CompressionClaims {
   private static final int WORKERS = 4;
   private static final int STEPS = 600;
   private static final int MEASURED = 100;
   private static final int PERIOD = 20;
   private static final double RATE = 0.05;
-
-  @Override
-  public String method() {
-    return "step-ahead error feedback";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -73,9 +65,7 @@ public final class StepAheadClaims implements CompressionClaims {
     List<LossySender> senders =
         IntStream.range(0, WORKERS).mapToObj(k -> kind.apply(n, compressor)).toList();
     List<DeviceTrainer> workers = task.workers(new Momentum(0.9, false, 0), RATE);
-    CompressedRounds run =
-        new CompressedRounds(
-            x, workers, senders, new LinearOuter(new Rules.Sgd(1), n, x.precision()));
+    Rounds run = new Rounds(x, workers, Rounds.averaging(x)).through(senders::get);
     List<Double> losses = new ArrayList<>();
     for (int step = 1; step <= STEPS; step++) {
       if (averaged && step % PERIOD == 0) {

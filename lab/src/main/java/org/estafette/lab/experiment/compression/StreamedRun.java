@@ -6,6 +6,7 @@ import java.util.function.IntFunction;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 

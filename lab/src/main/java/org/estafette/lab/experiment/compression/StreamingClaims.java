@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.compression;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -9,17 +8,12 @@ import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Sender;
 import org.estafette.memory.Layout;
 
 /** Streaming DiLoCo against DiLoCo: a quarter of the model at a time, late and in 4 bits. */
-@AutoService(CompressionClaims.class)
-public final class StreamingClaims implements CompressionClaims {
+final class StreamingClaims implements CompressionClaims {
   private static final OuterRule OUTER = new Rules.Nesterov(0.4, 0.9);
-
-  @Override
-  public String method() {
-    return "Streaming DiLoCo";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

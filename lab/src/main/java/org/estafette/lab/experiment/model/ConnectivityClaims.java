@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -15,15 +14,13 @@ import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.DeviceValidator;
-import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.Sgd;
-import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.OneWorker;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.TensorSpec;
 import org.estafette.methods.diagnostic.DropoutStability;
@@ -34,8 +31,7 @@ import org.estafette.methods.diagnostic.LossBarrier;
  * Two solutions of a mean-field network f = (1/N)·Σ aᵢ·σ(wᵢ·x) on one mixture task, from different
  * initial weights and batches, for each of four widths N.
  */
-@AutoService(ModelClaims.class)
-public final class ConnectivityClaims implements ModelClaims {
+final class ConnectivityClaims implements ModelClaims {
   private static final List<Integer> WIDTHS = List.of(16, 64, 256, 1024);
   private static final int STEPS = 1500;
   private static final int BATCH = 32;
@@ -44,11 +40,6 @@ public final class ConnectivityClaims implements ModelClaims {
   private static final double RATE = 0.1;
 
   private record Rises(double dropout, double path, double line) {}
-
-  @Override
-  public String method() {
-    return "dropout stability and connectivity";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -103,11 +94,8 @@ public final class ConnectivityClaims implements ModelClaims {
   private static Float32Vector train(Device device, MlpConfig config, Dataset data, long seed) {
     MeanField model = new MeanField(device, new Mlp(device, config, BATCH));
     Float32Vector x = Float32Vector.allocate(config.layout().length());
-    model.initialize(x, seed);
-    TrainerOptions options = TrainerOptions.of(new Sgd(0), LearningRate.constant(RATE));
-    try (DeviceTrainer trainer = new DeviceTrainer(device, model, data, BATCH, options)) {
-      trainer.load(x);
-      trainer.train(new TrainOrder(STEPS, 0, 0, 0, 1), () -> false);
+    try (DeviceTrainer trainer =
+        new OneWorker(new Sgd(0), RATE, BATCH, STEPS).train(device, model, data, seed)) {
       device.download(trainer.parameters(), x);
     }
     return x;

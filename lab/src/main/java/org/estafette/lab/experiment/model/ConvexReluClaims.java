@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,8 +17,7 @@ import org.estafette.memory.Float64Vector;
  * {@link ConvexRelu} against gradient descent, on eight evenly spaced points in [−1, 1] with random
  * labels. A second, constant column serves as the bias.
  */
-@AutoService(ModelClaims.class)
-public final class ConvexReluClaims implements ModelClaims {
+final class ConvexReluClaims implements ModelClaims {
   private static final int POINTS = 8;
   private static final double BETA = 0.05;
   private static final double EXACT = 1e-12;
@@ -35,11 +33,6 @@ public final class ConvexReluClaims implements ModelClaims {
   /** Gaps are to the dual bound; the rest are excesses over the optimum, and objectives. */
   private record Result(
       double gap, double narrow, double wide, double robustGap, double robust, double attacked) {}
-
-  @Override
-  public String method() {
-    return "convex ReLU training";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.data.MixtureTask;
 import org.estafette.algorithm.data.Partition;
@@ -29,8 +28,7 @@ import org.estafette.memory.Float32Vector;
  * of them trained alone from the same values, for as many steps as it gets in turn. It has tanh,
  * because with three ReLUs the result depends mostly on how many of them die.
  */
-@AutoService(ModelClaims.class)
-public final class CoreClaims implements ModelClaims {
+final class CoreClaims implements ModelClaims {
   private static final MlpConfig FULL = MlpConfig.of(MlpConfig.Activation.TANH, 32, 128, 128, 5);
   private static final CoreSize SIZE = new CoreSize(3.0 / 128, 0);
   private static final int STEPS = 3000;
@@ -41,11 +39,6 @@ public final class CoreClaims implements ModelClaims {
   /** Held-out accuracies. */
   private record Result(
       double core, double full, double coreAlone, double fullAlone, double coreOfFullAlone) {}
-
-  @Override
-  public String method() {
-    return "core and full model";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -19,17 +18,11 @@ import org.estafette.lab.experiment.ExperimentResult.Claim;
  * and linear pacing within each round from 30 % of the data to all of it after 60 % of the steps.
  * Shuffled data is measured too, but a curriculum is not claimed to beat it.
  */
-@AutoService(ModelClaims.class)
-public final class CurriculumClaims implements ModelClaims {
+final class CurriculumClaims implements ModelClaims {
   private static final int ROWS = 2000;
   private static final int CLIENTS = 10;
 
   private record Accuracies(double curriculum, double reverse, double shuffled) {}
-
-  @Override
-  public String method() {
-    return "curricula";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.RowDataset;
@@ -9,14 +8,8 @@ import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.methods.loss.FedBr;
 
 /** FedBR with both of its terms against FedAvg: 10 clients, 40 rounds of 20 steps. */
-@AutoService(ModelClaims.class)
-public final class FedBrClaims implements ModelClaims {
+final class FedBrClaims implements ModelClaims {
   private record Accuracies(double fedBr, double fedAvg) {}
-
-  @Override
-  public String method() {
-    return "FedBR";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

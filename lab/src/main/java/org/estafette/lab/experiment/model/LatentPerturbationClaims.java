@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.model.Mlp;
@@ -23,19 +22,13 @@ import org.estafette.methods.transform.LatentPerturbation;
 import org.estafette.methods.transform.LatentPerturbation.Plan;
 
 /** A perceptron on 40 rows of the warped task, whose flow is known. */
-@AutoService(ModelClaims.class)
-public final class LatentPerturbationClaims implements ModelClaims {
+final class LatentPerturbationClaims implements ModelClaims {
   private static final int LABELS = 40;
   private static final int STEPS = 2000;
   private static final double MARGIN = 0.04;
   private static final MlpConfig NETWORK = MlpConfig.of(MlpConfig.Activation.RELU, 32, 64, 2);
 
   private record Accuracies(double clean, double random, double adversarial) {}
-
-  @Override
-  public String method() {
-    return "latent perturbations";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

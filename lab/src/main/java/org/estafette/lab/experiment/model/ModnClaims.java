@@ -1,21 +1,11 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.RowTable;
-import org.estafette.algorithm.mailbox.FifoQueue;
-import org.estafette.algorithm.mailbox.QueueOptions;
-import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.outer.StalenessPolicy;
-import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
-import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundTerms;
 import org.estafette.algorithm.server.Server;
@@ -31,24 +21,17 @@ import org.estafette.device.DeviceArena;
 import org.estafette.device.Devices;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.IdealCluster;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float32Vector;
-import org.estafette.memory.Lease;
-import org.estafette.memory.Precision;
 import org.estafette.methods.model.modular.ModularConfig;
 import org.estafette.methods.model.modular.ModularNetwork;
-import org.estafette.simulation.Link;
-import org.estafette.simulation.ServerSimulator;
-import org.estafette.simulation.SimulatedServerParts;
-import org.estafette.simulation.SimulatedWorkerParts;
-import org.estafette.simulation.SimulationPlan;
-import org.estafette.simulation.StepTime;
 
 /**
  * Site A has the columns 0 to 3 of six, and site B has 2 to 5. Each is a worker of a synchronous
  * server in virtual time, alone or with the other, and takes the same steps in both cases.
  */
-@AutoService(ModelClaims.class)
-public final class ModnClaims implements ModelClaims {
+final class ModnClaims implements ModelClaims {
   /** The class is the sign of the columns' weighted sum plus noise. */
   private static final double[] WEIGHTS = {1.3, -1.2, 0.7, -0.7, 1.0, -0.9};
 
@@ -74,11 +57,6 @@ public final class ModnClaims implements ModelClaims {
   private record Tested(double all, double ofA, double ofB) {}
 
   private record Result(Tested joint, Tested a, Tested b) {}
-
-  @Override
-  public String method() {
-    return "MoDN";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -119,11 +97,16 @@ public final class ModnClaims implements ModelClaims {
       Float32Vector x = Float32Vector.allocate(network.layout().length());
       network.initialize(x, seed);
       Server server = server(x, sites.length);
-      try (ServerSimulator simulator = simulator(device, server, data)) {
-        simulator.start();
-        simulator.run(Double.POSITIVE_INFINITY, server::finished);
-        device.upload((Float32Vector) server.parameters(), trained.all());
-      }
+      TrainerOptions options =
+          TrainerOptions.of(AdamW.withDefaults(0), LearningRate.constant(RATE));
+      IdealCluster.run(
+          server,
+          sites.length,
+          () ->
+              new DeviceTrainer(
+                  device, new ModularNetwork(device, CONFIG, data), data, BATCH, options),
+          server::finished);
+      device.upload((Float32Vector) server.parameters(), trained.all());
       return new Tested(
           Auc.of(network, trained.all(), rows(seed, true, ALL)),
           Auc.of(network, trained.all(), rows(seed, true, A)),
@@ -133,38 +116,13 @@ public final class ModnClaims implements ModelClaims {
 
   /** FedAvg. */
   private static Server server(Float32Vector x, int sites) {
-    long[] sizes = new long[sites];
-    Arrays.fill(sizes, ROWS);
     ServerPlan plan =
-        new ServerPlan(
-            1,
-            1,
-            new StalenessPolicy.Constant(),
-            0,
+        IdealCluster.plan(
+            sites,
             new LocalSteps.Fixed(ROUND),
-            GraceWindow.NONE,
-            new ShardChoice.Own(),
-            sizes,
             (long) sites * STEPS,
-            ServerPlan.ScheduleScope.SHARD,
-            0);
-    LinearOuter outer = new LinearOuter(new Rules.Sgd(1), x.length(), Precision.FLOAT32);
-    return ParameterServer.synchronous(plan, x, outer, RoundTerms.mean(sites, 1));
-  }
-
-  private static ServerSimulator simulator(Device device, Server server, TableDataset data) {
-    TrainerOptions options = TrainerOptions.of(AdamW.withDefaults(0), LearningRate.constant(RATE));
-    return new ServerSimulator(
-        SimulationPlan.of(data.shards(), Link.INSTANT),
-        new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(100, 1))),
-        (slot, incarnation) ->
-            new SimulatedWorkerParts<>(
-                new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1),
-                new DeviceTrainer(
-                    device, new ModularNetwork(device, CONFIG, data), data, BATCH, options),
-                StepTime.constant(1)),
-        () -> Lease.unpooled(Float32Vector.allocate(server.parameters().length())),
-        (at, who, decision) -> {});
+            ServerPlan.ScheduleScope.SHARD);
+    return ParameterServer.synchronous(plan, x, Rounds.averaging(x), RoundTerms.mean(sites, 1));
   }
 
   /** Each site has training rows of its own, and all see the same held-out rows. */

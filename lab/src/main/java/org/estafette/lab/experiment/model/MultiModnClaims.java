@@ -1,14 +1,11 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.RowTable;
 import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
-import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 import org.estafette.algorithm.table.TableDataset;
@@ -16,14 +13,11 @@ import org.estafette.algorithm.table.TableSchema;
 import org.estafette.algorithm.table.TableSchema.Modality;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.algorithm.train.DeviceTrainer;
-import org.estafette.algorithm.train.LearningRate;
-import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
-import org.estafette.memory.Float32Vector;
+import org.estafette.lab.experiment.OneWorker;
 import org.estafette.methods.model.modular.ModularConfig;
 import org.estafette.methods.model.modular.ModularNetwork;
 
@@ -35,8 +29,7 @@ import org.estafette.methods.model.modular.ModularNetwork;
  * <p>MultiModN resists a change in which values are missing only in part: it loses about half as
  * much AUC as the perceptron.
  */
-@AutoService(ModelClaims.class)
-public final class MultiModnClaims implements ModelClaims {
+final class MultiModnClaims implements ModelClaims {
   private static final int WIDTH = 8;
   private static final TableSchema SCHEMA =
       TableSchema.numeric(
@@ -50,9 +43,9 @@ public final class MultiModnClaims implements ModelClaims {
   private static final double DISTANCE = 0.74;
 
   private static final int ROWS = 3000;
-  private static final int STEPS = 1000;
+
   private static final int BATCH = 64;
-  private static final double RATE = 0.01;
+  private static final OneWorker WORKER = new OneWorker(AdamW.withDefaults(0), 0.01, BATCH, 1000);
   private static final double FAR_AHEAD = 0.08;
 
   /** AUC on rows without empty cells, with those of training, and with the classes' swapped. */
@@ -61,30 +54,20 @@ public final class MultiModnClaims implements ModelClaims {
   private record Result(Tested modular, Tested parallel) {}
 
   @Override
-  public String method() {
-    return "MultiModN";
-  }
-
-  @Override
   public List<Claim> measure(Effort effort) {
     OverSeeds<Result> runs = OverSeeds.measure(effort, MultiModnClaims::compare);
     return List.of(
-        new Claim(
+        Claim.of(
             "when missingness flips between the classes, at least 0.08 AUC ahead of parallel"
                 + " fusion",
-            "AUC "
-                + runs.text(r -> r.modular().flipped())
-                + " against "
-                + runs.text(r -> r.parallel().flipped())
-                + "; as in training "
-                + runs.text(r -> r.modular().same())
-                + " against "
-                + runs.text(r -> r.parallel().same())
-                + "; nothing missing "
-                + runs.text(r -> r.modular().none())
-                + " against "
-                + runs.text(r -> r.parallel().none()),
-            runs.mean(r -> r.modular().flipped() - r.parallel().flipped()) >= FAR_AHEAD));
+            runs.mean(r -> r.modular().flipped() - r.parallel().flipped()) >= FAR_AHEAD,
+            "AUC %s against %s; as in training %s against %s; nothing missing %s against %s",
+            runs.text(r -> r.modular().flipped()),
+            runs.text(r -> r.parallel().flipped()),
+            runs.text(r -> r.modular().same()),
+            runs.text(r -> r.parallel().same()),
+            runs.text(r -> r.modular().none()),
+            runs.text(r -> r.parallel().none())));
   }
 
   private static Result compare(long seed) {
@@ -99,8 +82,9 @@ public final class MultiModnClaims implements ModelClaims {
     try (Device device = Devices.open("cpu")) {
       ModularNetwork network = new ModularNetwork(device, config, data);
       Mlp mlp = new Mlp(device, MlpConfig.of(MlpConfig.Activation.RELU, WIDTH, 32, 32, 2), BATCH);
-      try (DeviceTrainer modular = trained(device, network, data, seed);
-          DeviceTrainer parallel = trained(device, mlp, dataset(imputed(training), seed), seed)) {
+      try (DeviceTrainer modular = WORKER.train(device, network, data, seed);
+          DeviceTrainer parallel =
+              WORKER.train(device, mlp, dataset(imputed(training), seed), seed)) {
         return new Result(
             new Tested(
                 Auc.of(network, modular.parameters(), none),
@@ -136,16 +120,6 @@ public final class MultiModnClaims implements ModelClaims {
 
   private static TableDataset dataset(RowTable table, long seed) {
     return TableDataset.of(SCHEMA, table, table, 1, new Partition.Iid(), seed);
-  }
-
-  private static DeviceTrainer trained(Device device, Model model, Dataset data, long seed) {
-    TrainerOptions options = TrainerOptions.of(AdamW.withDefaults(0), LearningRate.constant(RATE));
-    DeviceTrainer trainer = new DeviceTrainer(device, model, data, BATCH, options);
-    Float32Vector x = Float32Vector.allocate(trainer.dimension());
-    model.initialize(x, seed);
-    trainer.load(x);
-    trainer.train(new TrainOrder(STEPS, 0, 0, 0, 1), () -> false);
-    return trainer;
   }
 
   /** The loss that a row would have in class 0 rises with its probability of class 1. */

@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.RowDataset;
@@ -9,14 +8,8 @@ import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.methods.loss.NoisySoftmax;
 
 /** One worker takes 2,000 steps on 255 rows, which it learns by heart: 17 of each cluster. */
-@AutoService(ModelClaims.class)
-public final class NoisySoftmaxClaims implements ModelClaims {
+final class NoisySoftmaxClaims implements ModelClaims {
   private record Accuracies(double noisy, double plain) {}
-
-  @Override
-  public String method() {
-    return "Noisy Softmax";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

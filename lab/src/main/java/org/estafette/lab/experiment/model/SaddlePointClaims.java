@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -17,8 +16,7 @@ import org.estafette.topology.TopologyOptions;
  * origin and minima at x = ±1. Workers start at random places on the line x = 0, from which the
  * gradient leads into the saddle.
  */
-@AutoService(ModelClaims.class)
-public final class SaddlePointClaims implements ModelClaims {
+final class SaddlePointClaims implements ModelClaims {
   private static final int WORKERS = 5;
 
   /** Independent runs; each has two coordinates of the workers' vectors. */
@@ -31,11 +29,6 @@ public final class SaddlePointClaims implements ModelClaims {
 
   /** The shares of the runs that end at the saddle and at either minimum. */
   private record Ends(double saddle, double left, double right) {}
-
-  @Override
-  public String method() {
-    return "D-SGD at a saddle point";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -86,9 +79,7 @@ public final class SaddlePointClaims implements ModelClaims {
                 into.set(i, noise == 0 ? slope : slope + noise * random.nextGaussian());
               }
             })) {
-      for (int k = 0; k < STEPS; k++) {
-        workers.round();
-      }
+      workers.rounds(STEPS);
       return new Ends(shareAt(workers, 0), shareAt(workers, -1), shareAt(workers, 1));
     }
   }

@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.estafette.algorithm.data.MixtureTask;
@@ -15,15 +14,12 @@ import org.estafette.algorithm.search.Tunability;
 import org.estafette.algorithm.train.AdamW;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.InnerOptimizer;
-import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.Sgd;
-import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
-import org.estafette.memory.Float32Vector;
+import org.estafette.lab.experiment.OneWorker;
 
 /**
  * Random search for the learning rates of SGD and Adam, on a perceptron and a mixture of Gaussians.
@@ -32,8 +28,7 @@ import org.estafette.memory.Float32Vector;
  * <p>The training set is small, because SGD wins only where Adam overfits. With 20,000 rows, Adam
  * leads at every budget.
  */
-@AutoService(ModelClaims.class)
-public final class TunabilityClaims implements ModelClaims {
+final class TunabilityClaims implements ModelClaims {
   private static final int TRIALS = 30;
   private static final int STEPS = 400;
   private static final int BATCH = 64;
@@ -45,11 +40,6 @@ public final class TunabilityClaims implements ModelClaims {
       new MlpConfig(List.of(32, 64, 5), MlpConfig.Activation.RELU, MlpConfig.Initialization.TORCH);
 
   private record Searches(Tunability adam, Tunability sgd) {}
-
-  @Override
-  public String method() {
-    return "optimizer tunability";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -101,13 +91,9 @@ public final class TunabilityClaims implements ModelClaims {
   /** The share of held-out rows that are misclassified; NaN if training diverged. */
   private static double error(RowDataset data, InnerOptimizer optimizer, double rate, long seed) {
     Device device = Devices.open("cpu");
-    Mlp model = new Mlp(device, NETWORK, BATCH);
-    Float32Vector x = Float32Vector.allocate(NETWORK.layout().length());
-    model.initialize(x, seed);
-    TrainerOptions options = TrainerOptions.of(optimizer, LearningRate.constant(rate));
-    try (DeviceTrainer trainer = new DeviceTrainer(device, model, data, BATCH, options)) {
-      trainer.load(x);
-      trainer.train(new TrainOrder(STEPS, 0, 0, 0, 1), () -> false);
+    try (DeviceTrainer trainer =
+        new OneWorker(optimizer, rate, BATCH, STEPS)
+            .train(device, new Mlp(device, NETWORK, BATCH), data, seed)) {
       Score score = trainer.score(TEST_ROWS / BATCH);
       return Double.isFinite(score.loss()) ? 1 - score.accuracy() : Double.NaN;
     }

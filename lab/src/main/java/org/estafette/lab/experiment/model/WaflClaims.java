@@ -1,6 +1,5 @@
 package org.estafette.lab.experiment.model;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.estafette.algorithm.data.Batch;
@@ -34,8 +33,7 @@ import org.estafette.methods.transform.Wafl;
  * and only the loss pays for robustness. In the warped task, short features tell the classes apart
  * too, and giving them up costs accuracy.
  */
-@AutoService(ModelClaims.class)
-public final class WaflClaims implements ModelClaims {
+final class WaflClaims implements ModelClaims {
   private static final double GAMMA = 2;
   private static final int CLIENTS = 8;
   private static final int ROUNDS = 40;
@@ -50,11 +48,6 @@ public final class WaflClaims implements ModelClaims {
   private record Scores(Score clean, Score weak, Score strong) {}
 
   private record Pair(Scores wafl, Scores plain) {}
-
-  @Override
-  public String method() {
-    return "WAFL";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

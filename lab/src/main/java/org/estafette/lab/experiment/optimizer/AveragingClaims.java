@@ -1,35 +1,27 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.outer.AveragingOuter;
-import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.schedule.WarmupCosine;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.lab.experiment.DiagonalQuadratics;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 
 /** The running mean at a constant learning rate against a rate that decays, on noisy gradients. */
-@AutoService(OptimizerClaims.class)
-public final class AveragingClaims implements OptimizerClaims {
+final class AveragingClaims implements OptimizerClaims {
   private static final int DIMENSION = 20;
   private static final int STEPS = 4000;
   private static final double RATE = 0.3;
   private static final int RUNS = 10;
-
-  @Override
-  public String method() {
-    return "EMA of the weights";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -64,11 +56,7 @@ public final class AveragingClaims implements OptimizerClaims {
     Float64Vector x = Float64Vector.zeros(DIMENSION);
     x.fill(1);
     AveragingOuter server =
-        new AveragingOuter(
-            new LinearOuter(new Rules.Sgd(1), DIMENSION, Precision.FLOAT64),
-            0.998,
-            DIMENSION,
-            Precision.FLOAT64);
+        new AveragingOuter(Rounds.averaging(x), 0.998, DIMENSION, Precision.FLOAT64);
     FlatVector average = server.vectors().getOrDefault(AveragingOuter.AVERAGE, x);
     Float64Vector step = Float64Vector.zeros(DIMENSION);
     long key = CounterRandom.key(seed, 12);

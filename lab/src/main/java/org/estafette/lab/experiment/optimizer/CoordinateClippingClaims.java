@@ -1,27 +1,22 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.lab.experiment.DiagonalQuadratics;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rates;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
 import org.estafette.methods.train.CoordinateClipping;
 
 /** Clipping coordinates where four of 200 are much steeper than the rest. */
-@AutoService(OptimizerClaims.class)
-public final class CoordinateClippingClaims implements OptimizerClaims {
+final class CoordinateClippingClaims implements OptimizerClaims {
   private static final int DIMENSION = 200;
   private static final int STEPS = 160;
-
-  @Override
-  public String method() {
-    return "coordinate clipping";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -44,12 +39,8 @@ public final class CoordinateClippingClaims implements OptimizerClaims {
   private static double best(DiagonalQuadratics task, double fraction) {
     Float64Vector start = Float64Vector.zeros(DIMENSION);
     start.fill(1);
-    double best = Double.POSITIVE_INFINITY;
-    for (int k = -18; k <= 4; k++) {
-      CoordinateClipping method = new CoordinateClipping(fraction, 0, 0);
-      double loss = task.loss(Rounds.alone(start, task, method, Math.pow(2, k / 2.0), STEPS));
-      best = loss < best ? loss : best;
-    }
-    return best;
+    CoordinateClipping method = new CoordinateClipping(fraction, 0, 0);
+    return Rates.lowest(
+        Rates.powers(-18, 4), rate -> task.loss(Rounds.alone(start, task, method, rate, STEPS)));
   }
 }

@@ -1,12 +1,9 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.Arrays;
 import java.util.List;
-import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.ServerPlan;
@@ -14,19 +11,14 @@ import org.estafette.algorithm.train.GradientNoise;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.IdealCluster;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
-import org.estafette.memory.Precision;
 
 /** The largest stable learning rate by noise and delay. */
-@AutoService(OptimizerClaims.class)
-public final class CriticalDelayClaims implements OptimizerClaims {
+final class CriticalDelayClaims implements OptimizerClaims {
   private static final int[] NOISES = {1, 8, 64};
   private static final int[] DELAYS = {1, 4, 16};
-
-  @Override
-  public String method() {
-    return "critical delay";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -118,15 +110,18 @@ public final class CriticalDelayClaims implements OptimizerClaims {
     ServerPlan plan =
         IdealCluster.plan(
             workers, new LocalSteps.Fixed(1), Long.MAX_VALUE, ServerPlan.ScheduleScope.RUN);
-    ParameterServer server =
-        new ParameterServer(plan, x, new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT64));
+    ParameterServer server = new ParameterServer(plan, x, Rounds.averaging(x));
 
     ReferenceTrainer.Objective parabola =
         (shard, step, at, gradient) -> {
           gradient.copyFrom(at);
           return at.squaredNorm() / 2;
         };
-    IdealCluster.run(server, workers, parabola, t -> rate, () -> server.version() >= 2000);
+    IdealCluster.run(
+        server,
+        workers,
+        () -> new ReferenceTrainer(1, parabola, _ -> rate),
+        () -> server.version() >= 2000);
     return Math.abs(x.get(0));
   }
 }

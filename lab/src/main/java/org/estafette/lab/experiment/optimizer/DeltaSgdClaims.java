@@ -1,36 +1,28 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.lab.experiment.DiagonalQuadratics;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rates;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
-import org.estafette.memory.Precision;
 import org.estafette.methods.train.DeltaSgd;
 
 /** Untuned Δ-SGD against SGD at the best rate of a grid, on clients of unequal curvature. */
-@AutoService(OptimizerClaims.class)
-public final class DeltaSgdClaims implements OptimizerClaims {
+final class DeltaSgdClaims implements OptimizerClaims {
   private static final int CLIENTS = 10;
   private static final int DIMENSION = 30;
   private static final int TASKS = 9;
 
   /** Powers of 10. */
   private static final double[] SPREADS = {0, 0.5, 1, 1.5};
-
-  @Override
-  public String method() {
-    return "Δ-SGD";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -56,27 +48,14 @@ public final class DeltaSgdClaims implements OptimizerClaims {
   }
 
   private static double ratio(DiagonalQuadratics task) {
-    double best = Double.POSITIVE_INFINITY;
-    for (double rate : new double[] {0.001, 0.01, 0.1, 1}) {
-      double loss = loss(task, new Sgd(0), rate);
-      best = loss < best ? loss : best;
-    }
+    double best =
+        Rates.lowest(new double[] {0.001, 0.01, 0.1, 1}, rate -> loss(task, new Sgd(0), rate));
     return loss(task, new DeltaSgd(0.2, 2, 0.1, 0, false), 1) / best;
   }
 
   private static double loss(DiagonalQuadratics task, InnerOptimizer inner, double rate) {
-    Rounds run =
-        new Rounds(
-            Float64Vector.zeros(DIMENSION),
-            CLIENTS,
-            task,
-            inner,
-            rate,
-            5,
-            new LinearOuter(new Rules.Sgd(1), DIMENSION, Precision.FLOAT64));
-    for (int round = 0; round < 30; round++) {
-      run.round();
-    }
-    return task.loss(run.x);
+    Float64Vector x = Float64Vector.zeros(DIMENSION);
+    return new Rounds(x, Rounds.workers(CLIENTS, x, task, inner, rate), Rounds.averaging(x))
+        .rounds(30, 5, 1, () -> task.loss(x));
   }
 }

@@ -1,31 +1,25 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
 import org.estafette.methods.train.EntropySgd;
 
 /**
  * Which optimizer leaves a narrow, deep valley for a wide one? Each parameter is a separate run.
  */
-@AutoService(OptimizerClaims.class)
-public final class EntropySgdClaims implements OptimizerClaims {
+final class EntropySgdClaims implements OptimizerClaims {
   private static final double NARROW = 0.1;
   private static final double WIDE = 0.6;
   private static final double WIDE_AT = 2;
   private static final double BASIN = 3 * NARROW;
-
-  @Override
-  public String method() {
-    return "Entropy-SGD";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

@@ -1,8 +1,7 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
@@ -11,20 +10,14 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
-import org.estafette.memory.Precision;
 
 /** FedMom against FedAvg: rounds to a loss on clients whose data differ. */
-@AutoService(OptimizerClaims.class)
-public final class FedMomClaims implements OptimizerClaims {
+final class FedMomClaims implements OptimizerClaims {
   private static final int CLIENTS = 20;
   private static final int LIMIT = 600;
   private static final double[] RATES = {0.03, 0.1};
-
-  @Override
-  public String method() {
-    return "FedMom";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -48,18 +41,12 @@ public final class FedMomClaims implements OptimizerClaims {
 
   private static int rounds(
       LogisticClients task, double target, double rate, OuterRule rule, long seed) {
-    Rounds run =
-        new Rounds(
-            Float64Vector.zeros(LogisticClients.WIDTH),
-            CLIENTS,
-            task,
-            new Sgd(0),
-            rate,
-            5,
-            new LinearOuter(rule, LogisticClients.WIDTH, Precision.FLOAT64));
+    Float64Vector x = Float64Vector.zeros(LogisticClients.WIDTH);
+    LinearOuter server = new LinearOuter(rule, x.length(), x.precision());
+    Rounds run = new Rounds(x, Rounds.workers(CLIENTS, x, task, new Sgd(0), rate), server);
     for (int round = 1; round <= LIMIT; round++) {
-      run.round(Rounds.draw(CounterRandom.key(seed, 4, round), CLIENTS, 5));
-      if (task.loss(run.x) <= target) {
+      run.round(5, 5, CounterRandom.key(seed, 4, round));
+      if (task.loss(x) <= target) {
         return round;
       }
     }

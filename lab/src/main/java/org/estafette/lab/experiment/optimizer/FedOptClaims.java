@@ -1,8 +1,7 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,14 +16,14 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.methods.outer.FedOpt;
 import org.estafette.methods.outer.FedOpt.SecondMoment;
 
 /** FedAdagrad, FedAdam and FedYogi against FedAvg, on sparse features and a grid of both rates. */
-@AutoService(OptimizerClaims.class)
-public final class FedOptClaims implements OptimizerClaims {
+final class FedOptClaims implements OptimizerClaims {
   private static final int CLIENTS = 30;
   private static final int PARTICIPANTS = 10;
   private static final int ROUNDS = 40;
@@ -42,11 +41,6 @@ public final class FedOptClaims implements OptimizerClaims {
     String rates() {
       return text("%s/%s", client, server);
     }
-  }
-
-  @Override
-  public String method() {
-    return "FedAdagrad, FedAdam, FedYogi";
   }
 
   @Override
@@ -114,11 +108,11 @@ public final class FedOptClaims implements OptimizerClaims {
   }
 
   private static double loss(BagsOfWords task, double rate, OuterOptimizer server) {
-    Float64Vector start = Float64Vector.zeros(BagsOfWords.WORDS);
-    Rounds run = new Rounds(start, CLIENTS, task, new Sgd(0), rate, 4, server);
+    Float64Vector x = Float64Vector.zeros(BagsOfWords.WORDS);
+    Rounds run = new Rounds(x, Rounds.workers(CLIENTS, x, task, new Sgd(0), rate), server);
     for (int round = 0; round < ROUNDS; round++) {
-      run.round(Rounds.draw(CounterRandom.key(2, round), CLIENTS, PARTICIPANTS));
+      run.round(4, PARTICIPANTS, CounterRandom.key(2, round));
     }
-    return task.loss(run.x);
+    return task.loss(x);
   }
 }

@@ -1,8 +1,7 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.train.Momentum;
 import org.estafette.lab.experiment.Experiment.Effort;
@@ -14,17 +13,11 @@ import org.estafette.methods.train.Lars;
  * Layer-wise learning rates against SGD with momentum: large batches, six layers, no warm-up, ten
  * epochs.
  */
-@AutoService(OptimizerClaims.class)
-public final class LarsClaims implements OptimizerClaims {
+final class LarsClaims implements OptimizerClaims {
   private static final int ROWS = 8192;
   private static final int LARGE = 2048;
   private static final int PARTS = 8;
   private static final int STEPS = 10 * ROWS / LARGE;
-
-  @Override
-  public String method() {
-    return "LARS, CLARS, LAMB";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

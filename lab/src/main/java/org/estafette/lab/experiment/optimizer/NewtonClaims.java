@@ -1,34 +1,26 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.methods.train.LocalNewton;
 import org.estafette.methods.train.LocalNewton.Search;
 
 /** Second-order clients against FedAvg, with 20 gradients per client and round. */
-@AutoService(OptimizerClaims.class)
-public final class NewtonClaims implements OptimizerClaims {
+final class NewtonClaims implements OptimizerClaims {
   private static final int CLIENTS = 8;
   private static final int ROUNDS = 15;
   private static final int GRADIENTS = 20;
-
-  @Override
-  public String method() {
-    return "LocalNewton, GIANT";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -68,7 +60,8 @@ public final class NewtonClaims implements OptimizerClaims {
   private static double excess(
       LogisticClients task, double minLoss, InnerOptimizer inner, double rate) {
     int n = LogisticClients.WIDTH;
-    OuterOptimizer mean = new LinearOuter(new Rules.Sgd(1), n, Precision.FLOAT64);
+    Float64Vector x = Float64Vector.zeros(n);
+    OuterOptimizer mean = Rounds.averaging(x);
     OuterOptimizer outer =
         inner instanceof LocalNewton newton
             ? newton
@@ -76,10 +69,7 @@ public final class NewtonClaims implements OptimizerClaims {
                 .<OuterOptimizer>map(phases -> new PhasedOuter(phases, mean))
                 .orElse(mean)
             : mean;
-    Rounds run = new Rounds(Float64Vector.zeros(n), CLIENTS, task, inner, rate, GRADIENTS, outer);
-    for (int round = 0; round < ROUNDS; round++) {
-      run.round();
-    }
-    return task.loss(run.x) - minLoss;
+    return new Rounds(x, Rounds.workers(CLIENTS, x, task, inner, rate), outer)
+        .rounds(ROUNDS, GRADIENTS, 1, () -> task.loss(x) - minLoss);
   }
 }

@@ -11,12 +11,9 @@ import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.InnerOptimizer;
-import org.estafette.algorithm.train.LearningRate;
-import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
-import org.estafette.memory.Float32Vector;
+import org.estafette.lab.experiment.OneWorker;
 
 /** One worker that trains a multilayer perceptron on a mixture of Gaussians, in float32. */
 final class Perceptron {
@@ -48,13 +45,9 @@ final class Perceptron {
 
   /** Loss and accuracy on held-out rows after that many steps at a constant rate. */
   Score train(InnerOptimizer optimizer, double rate, int steps) {
-    Mlp model = new Mlp(device, config, batch);
-    Float32Vector x = Float32Vector.allocate(config.layout().length());
-    model.initialize(x, seed);
-    TrainerOptions options = TrainerOptions.of(optimizer, LearningRate.constant(rate));
-    try (DeviceTrainer trainer = new DeviceTrainer(device, model, data, batch, options)) {
-      trainer.load(x);
-      trainer.train(new TrainOrder(steps, 0, 0, 0, 1), () -> false);
+    try (DeviceTrainer trainer =
+        new OneWorker(optimizer, rate, batch, steps)
+            .train(device, new Mlp(device, config, batch), data, seed)) {
       return trainer.score(4000 / batch);
     }
   }

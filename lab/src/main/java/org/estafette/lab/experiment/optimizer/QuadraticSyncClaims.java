@@ -1,11 +1,8 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
-import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.schedule.WarmupCosine;
@@ -16,16 +13,16 @@ import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.IdealCluster;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
-import org.estafette.memory.Precision;
 import org.estafette.methods.pace.QuadraticSync;
 
 /**
  * A valley, ½(1 + s²)y², whose floor y = 0 gets flatter as s shrinks. Only noise moves the workers
  * along the floor.
  */
-@AutoService(OptimizerClaims.class)
-public final class QuadraticSyncClaims implements OptimizerClaims {
+final class QuadraticSyncClaims implements OptimizerClaims {
   private static final int WORKERS = 8;
   private static final long STEPS = 3000;
   private static final int BASE = 4;
@@ -33,11 +30,6 @@ public final class QuadraticSyncClaims implements OptimizerClaims {
 
   /** The final sharpness of a run, and its number of rounds. */
   private record End(double sharpness, long rounds) {}
-
-  @Override
-  public String method() {
-    return "quadratic synchronization";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -59,11 +51,7 @@ public final class QuadraticSyncClaims implements OptimizerClaims {
             .with(rate);
     Float64Vector x = Float64Vector.of(1.5, 0);
     ParameterServer server =
-        ParameterServer.synchronous(
-            plan,
-            x,
-            new LinearOuter(new Rules.Sgd(1), 2, Precision.FLOAT64),
-            RoundTerms.mean(WORKERS, 1));
+        ParameterServer.synchronous(plan, x, Rounds.averaging(x), RoundTerms.mean(WORKERS, 1));
     long key = CounterRandom.key(seed, 13);
     ReferenceTrainer.Objective valley =
         (shard, step, at, gradient) -> {
@@ -74,7 +62,8 @@ public final class QuadraticSyncClaims implements OptimizerClaims {
               1, (1 + s * s) * y + CounterRandom.gaussian(CounterRandom.key(key, shard), step));
           return (1 + s * s) * y * y / 2;
         };
-    IdealCluster.run(server, WORKERS, valley, rate, server::finished);
+    IdealCluster.run(
+        server, WORKERS, () -> new ReferenceTrainer(2, valley, rate::at), server::finished);
     return new End(x.get(0) * x.get(0) + 1, server.version());
   }
 }

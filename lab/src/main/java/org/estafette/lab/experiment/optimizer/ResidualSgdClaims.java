@@ -1,8 +1,7 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.Momentum;
@@ -11,15 +10,9 @@ import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.methods.train.ResidualSgd;
 
 /** RSGDM against SGD with momentum, after the same number of steps at the same rate. */
-@AutoService(OptimizerClaims.class)
-public final class ResidualSgdClaims implements OptimizerClaims {
+final class ResidualSgdClaims implements OptimizerClaims {
   private static final int STEPS = 1000;
   private static final double RATE = 0.03;
-
-  @Override
-  public String method() {
-    return "RSGD";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

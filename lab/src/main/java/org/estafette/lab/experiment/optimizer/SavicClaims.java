@@ -1,35 +1,27 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.PhasedOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.Sgd;
 import org.estafette.lab.experiment.DiagonalQuadratics;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rates;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
-import org.estafette.memory.Precision;
 import org.estafette.methods.train.Savic;
 
 /** Local SGD with a global scaling, a local one and none, each at its best rate. */
-@AutoService(OptimizerClaims.class)
-public final class SavicClaims implements OptimizerClaims {
+final class SavicClaims implements OptimizerClaims {
   private static final int WORKERS = 4;
   private static final int ROUNDS = 60;
-
-  @Override
-  public String method() {
-    return "SAVIC";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {
@@ -64,20 +56,17 @@ public final class SavicClaims implements OptimizerClaims {
   }
 
   private static double best(DiagonalQuadratics task, InnerOptimizer inner, boolean global) {
-    int n = task.dimension();
-    double best = Double.POSITIVE_INFINITY;
-    for (int k = -20; k <= 2; k++) {
-      OuterOptimizer mean = new LinearOuter(new Rules.Sgd(1), n, Precision.FLOAT64);
-      OuterOptimizer outer =
-          global ? new PhasedOuter(((Savic) inner).server(n, Precision.FLOAT64), mean) : mean;
-      Float64Vector start = Float64Vector.zeros(n);
-      Rounds run = new Rounds(start, WORKERS, task, inner, Math.pow(2, k / 2.0), 5, outer);
-      for (int round = 0; round < ROUNDS; round++) {
-        run.round();
-      }
-      double excess = task.excess(run.x);
-      best = excess < best ? excess : best;
-    }
-    return best;
+    return Rates.lowest(
+        Rates.powers(-20, 2),
+        rate -> {
+          Float64Vector x = Float64Vector.zeros(task.dimension());
+          OuterOptimizer mean = Rounds.averaging(x);
+          OuterOptimizer outer =
+              global
+                  ? new PhasedOuter(((Savic) inner).server(task.dimension(), x.precision()), mean)
+                  : mean;
+          return new Rounds(x, Rounds.workers(WORKERS, x, task, inner, rate), outer)
+              .rounds(ROUNDS, 5, 1, () -> task.excess(x));
+        });
   }
 }

@@ -1,8 +1,7 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.EstimatedGradients;
@@ -12,14 +11,8 @@ import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.methods.train.TargetProjection;
 
 /** tpSGD against backpropagation, each at its best rate, on a net with one hidden layer. */
-@AutoService(OptimizerClaims.class)
-public final class TargetProjectionClaims implements OptimizerClaims {
+final class TargetProjectionClaims implements OptimizerClaims {
   private static final int STEPS = 1500;
-
-  @Override
-  public String method() {
-    return "tpSGD";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

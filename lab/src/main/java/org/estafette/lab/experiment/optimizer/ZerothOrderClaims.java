@@ -1,8 +1,7 @@
 package org.estafette.lab.experiment.optimizer;
 
-import static org.estafette.lab.experiment.optimizer.Rounds.text;
+import static org.estafette.lab.experiment.ExperimentResult.text;
 
-import com.google.auto.service.AutoService;
 import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
@@ -10,14 +9,14 @@ import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
 import org.estafette.methods.train.ProximalSgd;
 import org.estafette.methods.train.ZerothOrder;
 import org.estafette.methods.train.ZerothOrder.Reduction;
 
 /** Zeroth-order methods with equal numbers of evaluations, on a sigmoid loss with an L1 penalty. */
-@AutoService(OptimizerClaims.class)
-public final class ZerothOrderClaims implements OptimizerClaims {
+final class ZerothOrderClaims implements OptimizerClaims {
   private static final int SAMPLES = 200;
   private static final int WIDTH = 20;
   private static final double PENALTY = 1e-3;
@@ -27,11 +26,6 @@ public final class ZerothOrderClaims implements OptimizerClaims {
 
   private final double[][] rows = new double[SAMPLES][WIDTH];
   private final double[] signs = new double[SAMPLES];
-
-  @Override
-  public String method() {
-    return "ZO-ProxSVRG, ZO-ProxSAGA";
-  }
 
   @Override
   public List<Claim> measure(Effort effort) {

@@ -1,7 +1,8 @@
-package org.estafette.lab.experiment.optimizer;
+package org.estafette.lab.experiment;
 
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.outer.StalenessPolicy;
@@ -11,9 +12,8 @@ import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
-import org.estafette.algorithm.train.LearningRate;
-import org.estafette.algorithm.train.ReferenceTrainer;
-import org.estafette.memory.Float64Vector;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.simulation.Link;
 import org.estafette.simulation.ServerSimulator;
@@ -23,11 +23,11 @@ import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
 
 /** Simulates a server with equally fast workers and instant links. Worker k trains on shard k. */
-final class IdealCluster {
+public final class IdealCluster {
   private IdealCluster() {}
 
   /** A plan that applies every push with weight 1. */
-  static ServerPlan plan(
+  public static ServerPlan plan(
       int workers, LocalSteps steps, long budget, ServerPlan.ScheduleScope scope) {
     long[] sizes = new long[workers];
     Arrays.fill(sizes, 1);
@@ -45,14 +45,10 @@ final class IdealCluster {
         0);
   }
 
-  /** Trains the server's parameters with SGD. */
-  static void run(
-      Server server,
-      int workers,
-      ReferenceTrainer.Objective objective,
-      LearningRate rate,
-      BooleanSupplier until) {
-    int dimension = Math.toIntExact(server.parameters().length());
+  /** Trains the server's parameters, with a trainer for each worker. */
+  public static void run(
+      Server server, int workers, Supplier<LocalTrainer> trainer, BooleanSupplier until) {
+    FlatVector x = server.parameters();
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(workers, Link.INSTANT),
@@ -60,9 +56,9 @@ final class IdealCluster {
             (slot, incarnation) ->
                 new SimulatedWorkerParts<>(
                     new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1),
-                    new ReferenceTrainer(dimension, objective, rate::at),
+                    trainer.get(),
                     StepTime.constant(1)),
-            () -> Lease.unpooled(Float64Vector.zeros(dimension)),
+            () -> Lease.unpooled(x.precision().zeros(x.length())),
             (at, who, decision) -> {})) {
       simulator.start();
       simulator.run(Double.POSITIVE_INFINITY, until);

@@ -1,4 +1,4 @@
-package org.estafette.lab.experiment.compression;
+package org.estafette.lab.experiment;
 
 import org.estafette.memory.FlatVector;
 
