@@ -15,7 +15,7 @@ public final class TrialMain {
 
   private TrialMain() {}
 
-  /** Takes the sweep's process id, the folder of its trials, and then the command. */
+  /** Takes the sweep's process id, the file to lock, and then the command. */
   public static void main(String[] args) throws IOException, InterruptedException {
     long sweep = Long.parseLong(args[0]);
     try (var _ = TrialLock.take(Path.of(args[1]))) {

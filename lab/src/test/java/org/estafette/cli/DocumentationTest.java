@@ -21,8 +21,11 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.Refusal;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Request;
 import org.estafette.training.config.faultplan.FaultPlanReader;
 import org.estafette.training.process.Python;
+import org.estafette.training.sweep.ExperimentDesign;
+import org.estafette.training.sweep.ExperimentFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -304,6 +307,13 @@ final class DocumentationTest {
       try {
         if (block.text().startsWith("faults {")) {
           FaultPlanReader.read(file);
+        } else if (ExperimentFile.of(file).isPresent()) {
+          ExperimentDesign design = ExperimentFile.of(file).orElseThrow().design(1);
+          for (int trial = 1; trial <= design.cells().size(); trial++) {
+            Request.of(ConfigReader.set(design.settings(trial)))
+                .withFile(ConfigReader.shared(file))
+                .resolve();
+          }
         } else {
           ConfigReader.read(file, Map.of());
         }

@@ -8,47 +8,64 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.PairedRun;
+import org.estafette.actor.session.RunStart;
 import org.estafette.cli.options.TrainingProgram;
 import org.estafette.cli.options.TypedOptions;
+import org.estafette.cli.print.ReadProgressPrinter;
+import org.estafette.cli.process.ExitStatus;
+import org.estafette.cli.process.RunFailedException;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.migration.EarlierTrials;
 import org.estafette.training.plan.Measure;
 import org.estafette.training.plan.Objective;
 import org.estafette.training.plan.ProtectionKind;
+import org.estafette.training.run.RunBuilder;
+import org.estafette.training.run.RunInputs;
+import org.estafette.training.run.RunParts;
 import org.estafette.training.sweep.Budget;
+import org.estafette.training.sweep.Comparison;
+import org.estafette.training.sweep.ExperimentDesign;
+import org.estafette.training.sweep.ExperimentFile;
 import org.estafette.training.sweep.KeyRange;
 import org.estafette.training.sweep.SearchSpace;
 import org.estafette.training.sweep.SweepFolder;
 import org.estafette.training.sweep.SweepPlan;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code estafette sweep}: a random search over the keys of a run. */
+/** {@code estafette sweep}: an experiment, or a random search over the keys of a run. */
 @Command(
     name = "sweep",
     description =
-        "Tries random values for some keys, one run after another, and writes a table, charts and"
-            + " the best configuration.",
+        "Compares the variants of an experiment over several seeds, or tries random values for some"
+            + " keys. Writes a table, curves and charts.",
     preprocessor = TrainingProgram.AfterDashes.class,
     resourceBundle = "org.estafette.cli.sweep",
     mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
+      "  estafette sweep conf/experiments/async-local-sgd.conf",
       "  estafette sweep --data book.txt --range inner.rate=log:1e-4..0.1",
       "  estafette sweep my.conf --range local-steps.count=2..32 --time 1h",
       "  estafette sweep --range inner.optimizer=adamw,muon --real --trials 6",
@@ -90,7 +107,7 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
   @Option(
       names = "--time",
       paramLabel = "T",
-      description = "Begin no further trial once all have taken this long, such as 30m or 2h.")
+      description = "Begin no further trial once the sweep has run this long, such as 30m or 2h.")
   @Nullable String time;
 
   @Option(names = "--real", description = "Run the trials with `train`, not with `simulate`.")
@@ -110,6 +127,32 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
               + " --reward, else loss.")
   @Nullable Measure metric;
 
+  /**
+   * Runs what is missing of an experiment, as the command does. The folder then has its files.
+   *
+   * @param options more of the command's, such as {@code --tokens=1000}
+   * @throws InterruptedException if a signal has ended it
+   */
+  public static Comparison compare(Path file, Path folder, List<String> options) throws Exception {
+    SweepCommand command = new SweepCommand();
+    new CommandLine(command)
+        .parseArgs(
+            Stream.concat(
+                    Stream.of(file.toString(), "--resume", "--out=" + folder), options.stream())
+                .toArray(String[]::new));
+    int status = command.call();
+    if (status != ExitStatus.OK.code()) {
+      String what = "the experiment in " + folder + " has not ended";
+      throw status == ExitStatus.INTERRUPTED.code()
+          ? new InterruptedException(what)
+          : new RunFailedException(what);
+    }
+    try (SweepFolder done = SweepFolder.open(folder)) {
+      SweepPlan plan = done.plan();
+      return Comparison.of(Objects.requireNonNull(plan.experiment()), plan.metric(), done.trials());
+    }
+  }
+
   @Override
   public TrainingProgram program() {
     return program;
@@ -124,14 +167,25 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
     }
     PrintStream out = options.json ? System.err : System.out;
     Budget budget = Budget.of(trials, time);
-    Request request = options.request();
-    Path begun = options.resume ? begun(request) : null;
+    if (options.conf != null && Files.exists(options.conf) && !Files.isRegularFile(options.conf)) {
+      throw new ConfigException(options.conf + " (expected a configuration in a regular file)");
+    }
+    Request request = options.request(ConfigReader::shared);
+    ExperimentFile file =
+        options.conf == null ? null : ExperimentFile.of(options.conf).orElse(null);
+    Path begun = options.resume ? begun(request, file != null) : null;
     try (SweepFolder folder =
-        begun == null ? create(request, budget, out) : SweepFolder.open(begun)) {
+        begun == null ? create(request, file, budget, out) : SweepFolder.open(begun)) {
       SweepPlan plan = folder.plan();
       if (begun != null) {
-        checkUnchanged(request, folder, plan);
-        plan = withMethodsOfItsTrials(budget == null ? plan : plan.with(budget), folder);
+        ExperimentDesign design = file == null ? null : file.design(plan.seed());
+        checkUnchanged(request, design, folder, plan);
+        if (plan.experiment() == null) {
+          plan = withMethodsOfItsTrials(budget == null ? plan : plan.with(budget), folder);
+        } else {
+          checkNoSearch(budget);
+          plan = design == null ? plan : plan.with(design);
+        }
         folder.write(plan);
       }
       return new SweepLoop(folder, plan, out).run(options.json);
@@ -148,14 +202,14 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
   }
 
   /** The sweep to resume; null if the command describes one that died before it had a folder. */
-  private @Nullable Path begun(Request request) throws IOException {
+  private @Nullable Path begun(Request request, boolean experiment) throws IOException {
     if (options.out == null) {
       Path runs = Path.of(request.resolve().output().runFolder());
       return SweepFolder.newestIn(runs)
           .orElseThrow(() ->
               new ConfigException("--resume: no sweep in " + runs + "; select one with --out DIR"));
     }
-    if (!SweepFolder.exists(options.out) && ranges.isEmpty()) {
+    if (!SweepFolder.exists(options.out) && ranges.isEmpty() && !experiment) {
       throw new ConfigException(
           "--resume: no sweep has begun in "
               + options.out
@@ -164,23 +218,25 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
     return SweepFolder.exists(options.out) ? options.out : null;
   }
 
-  private SweepFolder create(Request asked, @Nullable Budget budget, PrintStream out)
+  private SweepFolder create(
+      Request asked, @Nullable ExperimentFile file, @Nullable Budget budget, PrintStream out)
       throws IOException {
-    if (ranges.isEmpty()) {
+    if (file != null) {
+      checkNoSearch(budget);
+    } else if (ranges.isEmpty()) {
       throw new ConfigException(
           "a sweep without --range (expected at least one, such as --range"
-              + " inner.rate=log:1e-4..0.1)");
+              + " inner.rate=log:1e-4..0.1, or a file with a block `experiment`)");
     }
     if ((processes || machines) && !real) {
       throw new ConfigException(
           (processes ? "--processes" : "--machines")
               + " in virtual time (expected --real as well)");
     }
-    if (options.conf != null && Files.exists(options.conf) && !Files.isRegularFile(options.conf)) {
-      throw new ConfigException(options.conf + " (expected a configuration in a regular file)");
-    }
     Request request = options.model == null ? asked : options.openModel(asked).addTo(asked);
-    RunConfig config = request.resolve();
+    // What the variants share may be no valid run by itself.
+    ExperimentDesign first = file == null ? null : file.design(0);
+    RunConfig config = first == null ? request.resolve() : check(asked, first, out);
     options.hyperparameters.checkRate(config);
     if (machines) {
       PairedRun.check(config.with(Settings.NONE.withOption("--machines", "gateway.machines", true)))
@@ -194,8 +250,10 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
             config.seed(),
             real,
             metric == null ? Objective.measure(config) : metric,
-            budget == null ? Budget.DEFAULT : budget);
+            budget == null ? Budget.DEFAULT : budget,
+            null);
     check(request, plan.space());
+    plan = file == null ? plan : plan.with(file.design(config.seed()));
     ProtectionKind.budget(config)
         .map(name -> Notice.caution("each trial spends " + name + " anew; the sweep has no bound"))
         .ifPresent(caution -> out.println(caution.indented()));
@@ -205,6 +263,52 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
             : SweepFolder.below(
                 Path.of(config.output().runFolder()), LocalDateTime.now(ZoneId.systemDefault()));
     return SweepFolder.create(path, plan, base(request.file()));
+  }
+
+  private void checkNoSearch(@Nullable Budget budget) {
+    if (budget != null || !ranges.isEmpty()) {
+      throw new ConfigException(
+          "--range, --trials or --time for an experiment (expected none of them: its file has the"
+              + " grid and the seeds)");
+    }
+  }
+
+  /**
+   * Builds the run of each cell, as its trials will, and returns the configuration of the first.
+   */
+  private RunConfig check(Request request, ExperimentDesign design, PrintStream out)
+      throws IOException {
+    List<RunConfig> configs = new ArrayList<>();
+    for (int trial = 1; trial <= design.cells().size(); trial++) {
+      try {
+        Settings own = ConfigReader.set(design.settings(trial)).without("seed");
+        own.all()
+            .map(Setting::key)
+            .filter(request.given()::isSet)
+            .findAny()
+            .ifPresent(key -> {
+              throw new ConfigException(
+                  "an option sets " + key + ", too (expected it only in the file)");
+            });
+        OpenedRun run =
+            new RunStart(
+                    options.withModel(request.withGiven(own.over(request.given()))), null, null)
+                .open();
+        configs.add(run.config());
+        try (RunInputs inputs = run.openInputs(new ReadProgressPrinter(out, true), _ -> {});
+            RunParts parts = RunBuilder.build(inputs)) {
+          ConfiguredMailbox.check(parts.config());
+        }
+      } catch (ConfigException e) {
+        throw new ConfigException(
+            "variant "
+                + design.cell(trial).name()
+                + ": "
+                + String.valueOf(e.getMessage()).replace("(--set ", "(in the experiment, "),
+            e);
+      }
+    }
+    return configs.getFirst();
   }
 
   private void check(Request request, SearchSpace space) {
@@ -236,8 +340,9 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
     return arguments;
   }
 
-  /** The first command may be repeated with {@code --resume}, but only its budget may differ. */
-  private void checkUnchanged(Request request, SweepFolder folder, SweepPlan plan)
+  /** The first command may be repeated with {@code --resume}, but only its size may differ. */
+  private void checkUnchanged(
+      Request request, @Nullable ExperimentDesign design, SweepFolder folder, SweepPlan plan)
       throws IOException {
     List<String> changed = new ArrayList<>(arguments(request));
     changed.removeAll(plan.arguments());
@@ -252,8 +357,13 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
       changed.add("--metric " + metric);
     }
     Optional<Path> base = folder.base();
+    ExperimentDesign begun = plan.experiment();
+    boolean extended =
+        design == null || begun == null
+            ? design == null && begun == null
+            : design.cells().equals(begun.cells()) && design.seeds() >= begun.seeds();
     if (options.conf != null
-        && (base.isEmpty() || !ConfigReader.file(base.get()).equals(request.file()))) {
+        && (!extended || base.isEmpty() || !ConfigReader.file(base.get()).equals(request.file()))) {
       changed.add(options.conf.toString());
     }
     if (!changed.isEmpty()) {
@@ -262,8 +372,9 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
               + String.join(", ", changed)
               + ": the sweep in "
               + folder.path()
-              + " began otherwise (expected only --trials and --time to change; for other settings,"
-              + " begin a new sweep)");
+              + " began otherwise (expected only "
+              + (begun == null ? "--trials and --time" : "more seeds or `against`")
+              + " to change; for other settings, begin a new sweep)");
     }
     if (!Files.isDirectory(Path.of(plan.directory()))) {
       throw new ConfigException(

@@ -2,20 +2,34 @@ package org.estafette.cli.train;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.Failures;
 import org.estafette.cli.process.InterruptHandler;
 import org.estafette.cli.process.RunFailedException;
+import org.estafette.device.Devices;
+import org.estafette.device.ProcessMemory;
 import org.estafette.notice.Notice;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.record.FolderContents;
 import org.estafette.training.record.LongWait;
-import org.estafette.training.sweep.SearchSpace;
+import org.estafette.training.record.RunFolder;
+import org.estafette.training.sweep.Design;
 import org.estafette.training.sweep.Standings;
 import org.estafette.training.sweep.SweepFolder;
 import org.estafette.training.sweep.SweepPlan;
@@ -25,21 +39,50 @@ import org.estafette.training.sweep.TrialInputs;
 
 /** Runs and records the trials of a sweep that are missing from its folder. */
 final class SweepLoop {
+  private static final long POLL_MILLIS = 50;
+
+  /** The report reads all curves, so it waits this many times as long as it took. */
+  private static final int REPORT_PAUSE = 20;
+
   private final SweepFolder folder;
   private final SweepPlan plan;
-  private final SearchSpace space;
-  private final List<Trial> trials;
+  private final Design design;
   private final TrialRunner runner;
   private final SweepPrinter printer;
+  private final LongWait wait;
+  private final TrialSlots slots =
+      new TrialSlots(ConfiguredThreads.processors(), ProcessMemory.available());
+  private final NavigableMap<Integer, Trial> trials = new TreeMap<>();
+  private final NavigableMap<Integer, Future<Optional<Trial>>> running = new TreeMap<>();
   private final Set<Notice> cautions = new HashSet<>();
+
+  /** The seconds until the last trial ended, and when that was. */
+  private double spent;
+
+  private long counted = System.nanoTime();
+  private long nextReport = System.nanoTime();
 
   SweepLoop(SweepFolder folder, SweepPlan plan, PrintStream out) throws IOException {
     this.folder = folder;
     this.plan = plan;
-    this.space = plan.space();
-    this.trials = folder.trials();
+    this.design = plan.design();
+    this.spent = folder.spent();
     this.runner = new TrialRunner(folder, plan);
     this.printer = new SweepPrinter(folder, plan, out);
+    this.wait = new LongWait(System::nanoTime, notice -> printer.line(notice.indented()));
+    folder.trials().stream()
+        .filter(t -> !deservesAnotherTry(t))
+        .forEach(t -> trials.put(t.number(), t));
+  }
+
+  /**
+   * An experiment's settings were checked, so such a trial has lacked something, such as the class
+   * path. A real run that failed counts, since trying until it succeeds would flatter it.
+   */
+  private boolean deservesAnotherTry(Trial trial) {
+    return plan.experiment() != null
+        && (trial.state() == Trial.State.REFUSED
+            || (trial.state() == Trial.State.FAILED && !plan.real()));
   }
 
   /**
@@ -50,32 +93,28 @@ final class SweepLoop {
    */
   int run(boolean json) throws IOException, InterruptedException {
     InterruptHandler.onFirst(runner::stop);
-    printer.header(space, trials.size());
-    TrialLock.take(folder.runs()).close();
+    printer.header(trials.size());
+    TrialLock.awaitAll(folder.runs());
     if (!trials.isEmpty()) {
-      keepOnlyBest(trials);
+      folder.record(ended());
+      keepOnlyBest(ended());
       report().write();
     }
+    folder.discardOthers(ended());
     try {
-      if (hasMore()) {
-        folder.discard(trials.size() + 1);
-        checkInputs();
-      }
-      while (!runner.stopped() && hasMore()) {
-        next();
-      }
+      runTrials();
     } catch (TrialRunner.Obstacle e) {
-      printer.unfinished();
       System.err.println(Failures.PREFIX + e.getMessage());
-      if (trials.isEmpty()) {
+      if (folder.trials().isEmpty()) {
         folder.abandon();
       } else {
-        folder.discard(trials.size() + 1);
+        folder.discardOthers(ended());
+        report().write();
         printer.resumption();
       }
       return e.status;
     }
-    folder.discard(trials.size() + 1);
+    folder.discardOthers(ended());
     SweepReport report = report();
     if (!trials.isEmpty()) {
       report.write();
@@ -84,7 +123,7 @@ final class SweepLoop {
     if (json) {
       System.out.println(report.json());
     }
-    if (hasMore()) {
+    if (runner.stopped() && allows(missing())) {
       printer.resumption();
       return ExitStatus.INTERRUPTED.code();
     }
@@ -92,80 +131,179 @@ final class SweepLoop {
       throw new RunFailedException(
           "no trial has finished (expected at least one); "
               + report.table()
-              + " has the reasons, so try other ranges");
+              + " has the reasons, so try other values");
     }
     return ExitStatus.OK.code();
   }
 
-  private boolean hasMore() {
+  private void runTrials() throws IOException, InterruptedException, TrialRunner.Obstacle {
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      if (allows(missing())) {
+        checkInputs(missing());
+      }
+      while (!running.isEmpty() || (!runner.stopped() && allows(missing()))) {
+        for (int number : List.copyOf(running.keySet())) {
+          collect(number);
+        }
+        if (!begin(threads)) {
+          watch();
+          Thread.sleep(POLL_MILLIS);
+        }
+      }
+    } finally {
+      if (!running.isEmpty()) {
+        runner.stop();
+      }
+      threads.close();
+    }
+  }
+
+  /** The first trial that has neither ended nor begun. */
+  private int missing() {
+    return IntStream.iterate(1, n -> n + 1)
+        .filter(n -> !trials.containsKey(n) && !running.containsKey(n))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private boolean allows(int number) {
     // Repetitions take no time, so time alone would never end a search of few combinations.
     boolean exhausted =
         !plan.real()
             && plan.budget().trials() == null
-            && trials.stream().map(Trial::values).distinct().count() >= space.size();
-    return !exhausted && plan.budget().allows(trials);
+            && trials.values().stream().map(Trial::values).distinct().count() >= design.size();
+    return !exhausted && plan.budget().allows(number, spent);
   }
 
-  private void next() throws IOException, InterruptedException, TrialRunner.Obstacle {
-    int number = trials.size() + 1;
-    Map<String, String> values = space.values(number);
-    printer.begins(number, values);
+  /** Begins the next trial, if there is room for it. */
+  private boolean begin(ExecutorService threads) throws IOException {
+    int number = missing();
+    if (runner.stopped() || running.size() >= slots.width() || !allows(number)) {
+      return false;
+    }
     // A simulation gives the same result again.
+    Map<String, String> values = design.values(number);
+    if (running.keySet().stream().map(design::values).anyMatch(values::equals)) {
+      return false;
+    }
     Optional<Trial> same =
-        trials.stream()
+        trials.values().stream()
             .filter(t -> !plan.real() && t.values().equals(values))
             .filter(t -> t.state() != Trial.State.FAILED)
             .findFirst();
-    Optional<Trial> ended =
-        same.isPresent()
-            ? same.map(t -> t.repeatedAs(number))
-            : runner.run(number, values, watch(number, values));
-    if (ended.isEmpty()) {
-      printer.unfinished();
+    if (same.isPresent()) {
+      record(same.get().repeatedAs(number));
+    } else {
+      int cores = slots.coresOfOne(left());
+      running.put(number, threads.submit(() -> runner.run(number, cores)));
+    }
+    return true;
+  }
+
+  /** How many trials have not ended, at most. */
+  private int left() {
+    return Objects.requireNonNullElse(plan.budget().trials(), Integer.MAX_VALUE) - trials.size();
+  }
+
+  /** Records a trial if it has ended. */
+  private void collect(int number) throws IOException, InterruptedException, TrialRunner.Obstacle {
+    Future<Optional<Trial>> result = Objects.requireNonNull(running.get(number));
+    boolean done = result.isDone();
+    measure(number, done);
+    if (!done) {
       return;
     }
-    Trial trial = ended.get();
+    running.remove(number);
+    Trial trial;
+    try {
+      trial = result.get().orElse(null);
+    } catch (ExecutionException e) {
+      switch (e.getCause()) {
+        case TrialRunner.Obstacle obstacle -> throw obstacle;
+        case IOException failure -> throw failure;
+        case null, default -> throw new IllegalStateException(e.getCause());
+      }
+    }
+    if (trial == null) {
+      return;
+    }
     checkScore(trial);
-    checkInputs();
+    checkInputs(number);
     List<Trial> candidates = standings().best().map(b -> List.of(b, trial)).orElse(List.of(trial));
-    trials.add(trial);
-    folder.record(trials);
-    printer.ended(trial, standings().best().equals(ended));
-    if (same.isEmpty()) {
-      runner.cautions(number).stream()
-          .filter(cautions::add)
-          .map(Notice::indented)
-          .forEach(printer::line);
-      keepOnlyBest(candidates);
+    record(trial);
+    runner.cautions(number).stream()
+        .filter(cautions::add)
+        .map(Notice::indented)
+        .forEach(printer::line);
+    keepOnlyBest(candidates);
+    long began = System.nanoTime();
+    if (began - nextReport >= 0) {
       report().write();
+      nextReport = began + REPORT_PAUSE * (System.nanoTime() - began);
+    }
+  }
+
+  private void record(Trial trial) throws IOException {
+    trials.put(trial.number(), trial);
+    folder.record(ended());
+    spent += (System.nanoTime() - counted) / 1e9;
+    counted = System.nanoTime();
+    folder.spent(spent);
+    double each = ended().stream().mapToDouble(Trial::realSeconds).sum() / trials.size();
+    printer.ended(
+        trial, standings(), plan.budget().seconds() == null ? each * left() / slots.width() : 0);
+  }
+
+  /** By its first validation after a step, a trial has about all of its memory. */
+  private void measure(int number, boolean done) {
+    slots.holds(runner.peak());
+    if (plan.real() || slots.known()) {
+      return;
+    }
+    RunFolder run = folder.run(number);
+    try {
+      if (FolderContents.load(run)
+          .progress()
+          .anyMatch(p -> p.tokens() > 0 && (done || p.hasValidation()))) {
+        Processors device = ConfigReader.recorded(run.config()).device();
+        slots.needs(
+            device.threads(),
+            !device.names().equals("cpu")
+                && (!device.names().equals("auto") || !Devices.gpus().isEmpty()));
+      }
+    } catch (IOException | ConfigException e) {
+      // The trial is writing or deleting these files, so they are read again later.
     }
   }
 
   /** A real trial may wait for other machines, and says so only in its own output. */
-  private Runnable watch(int number, Map<String, String> values) {
-    Path output = folder.output(number);
-    LongWait wait =
-        new LongWait(
-            System::nanoTime, notice -> printer.interject(notice.indented(), number, values));
-    return () -> {
+  private void watch() {
+    if (!running.isEmpty()) {
+      int number = running.firstKey();
       long recorded = folder.run(number).metrics().toFile().length();
       wait.working(
-          recorded,
-          plan.real() && recorded > 0
-              ? "trial " + number + " to move on; " + output + " says what it is waiting for"
-              : "");
-    };
+          plan.real() ? recorded : trials.size(),
+          recorded == 0
+              ? ""
+              : "trial "
+                  + number
+                  + " to "
+                  + (plan.real() ? "move on; " : "end; ")
+                  + folder.output(number)
+                  + " says what it is doing");
+    }
   }
 
-  /** Compares the trial that is next in the list with the best one, which has kept its files. */
-  private void checkInputs() throws IOException, TrialRunner.Obstacle {
+  /** Compares a trial that is not recorded yet with the best one, which has kept its files. */
+  private void checkInputs(int number) throws IOException, TrialRunner.Obstacle {
     Optional<Trial> best = standings().best();
     try {
       if (best.isPresent()) {
-        TrialInputs.check(folder.run(best.get().number()), folder.run(trials.size() + 1));
+        TrialInputs.check(folder.run(best.get().number()), folder.run(number));
         TrialInputs.checkFunctions(folder, folder.run(best.get().number()));
       }
-      TrialInputs.checkFunctions(folder, folder.run(trials.size() + 1));
+      TrialInputs.checkFunctions(folder, folder.run(number));
     } catch (ConfigException e) {
       throw new TrialRunner.Obstacle(ExitStatus.USAGE.code(), String.valueOf(e.getMessage()));
     }
@@ -185,7 +323,7 @@ final class SweepLoop {
     }
   }
 
-  /** However long the sweep, the disk holds the models of two trials: the best and the current. */
+  /** However long the sweep, the disk holds only the models of the best and the current trials. */
   private void keepOnlyBest(List<Trial> candidates) throws IOException {
     int best = standings().best().map(Trial::number).orElse(0);
     for (Trial trial : candidates) {
@@ -195,8 +333,12 @@ final class SweepLoop {
     }
   }
 
+  private List<Trial> ended() {
+    return List.copyOf(trials.values());
+  }
+
   private Standings standings() {
-    return new Standings(space, plan.metric(), trials);
+    return new Standings(design, plan.metric(), ended());
   }
 
   private SweepReport report() {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.estafette.actor.session.PretrainedModel;
 import org.estafette.cli.options.BaseOption;
 import org.estafette.cli.options.ChatOptions;
@@ -202,10 +203,16 @@ public final class TrainingOptions {
 
   /** What the options and the file ask for. No model or data is opened. */
   public Request request() {
+    return request(ConfigReader::file);
+  }
+
+  Request request(Function<Path, Settings> reader) {
     checkFromScratch();
     Settings given = settings();
     try {
-      Request request = hyperparameters.withWholeStep(Request.of(conf, given));
+      Request own = Request.of(given);
+      Request request =
+          hyperparameters.withWholeStep(conf == null ? own : own.withFile(reader.apply(conf)));
       return adapters()
           ? request.with(Preset.ADAPTERS)
           : fromScratch ? request.with(Preset.FROM_SCRATCH) : request;

@@ -11,6 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
 import org.estafette.cache.NoRoomException;
 import org.estafette.cli.process.ChildJvm;
 import org.estafette.cli.process.ExitCause;
@@ -20,6 +25,7 @@ import org.estafette.cli.process.RunFailedException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.platform.Platform;
+import org.estafette.training.machine.ConfiguredThreads;
 import org.estafette.training.monitor.Divergence;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.sweep.SweepFolder;
@@ -36,7 +42,7 @@ final class TrialRunner {
   /** After SIGHUP, SIGINT, SIGTERM or {@code estafette stop}. */
   private static final Set<Integer> STOPPED = Set.of(129, ExitStatus.INTERRUPTED.code(), 143);
 
-  private static final long POLL_MILLIS = 50;
+  private static final long POLL_MILLIS = 200;
 
   /** A signal for the whole process group may end the trial before it reaches this process. */
   private static final long SIGNAL_MILLIS = 300;
@@ -62,17 +68,27 @@ final class TrialRunner {
   private final SweepPlan plan;
   private final CountDownLatch stop = new CountDownLatch(1);
 
+  private final AtomicLong peak = new AtomicLong();
+
+  /** Trials share it, and one that is tried again has it alone. */
+  private final ReadWriteLock machine = new ReentrantReadWriteLock(true);
+
   /** Whether the options that all trials share are known to be valid. */
-  private boolean valid;
+  private volatile boolean valid;
 
   TrialRunner(SweepFolder folder, SweepPlan plan) {
     this.folder = folder;
     this.plan = plan;
   }
 
-  /** Ends the current trial without a result; may be called from any thread. */
+  /** Ends the current trials without a result; may be called from any thread. */
   void stop() {
     stop.countDown();
+  }
+
+  /** The most memory that a trial has held, in bytes. */
+  long peak() {
+    return peak.get();
   }
 
   boolean stopped() {
@@ -80,33 +96,44 @@ final class TrialRunner {
   }
 
   /**
-   * Runs a trial; empty if it was stopped.
+   * Runs a trial; empty if it was stopped. Several threads may do so at once.
    *
-   * @param meanwhile is called often while the trial lasts
+   * @param cores that the trial may use
    */
-  Optional<Trial> run(int number, Map<String, String> values, Runnable meanwhile)
-      throws IOException, InterruptedException, Obstacle {
+  Optional<Trial> run(int number, int cores) throws IOException, InterruptedException, Obstacle {
+    Map<String, String> values = plan.design().values(number);
     List<String> command = command(plan.real() ? "train" : "simulate");
-    values.forEach((key, value) -> command.add("--set=" + key + "=" + value));
+    plan.design()
+        .settings(number)
+        .forEach((key, value) -> command.add("--set=" + key + "=" + value));
     command.add("--out=" + folder.run(number).path().toAbsolutePath());
-    Exit exit;
-    int attempts = 0;
-    do {
-      folder.discard(number);
-      exit = execute(command, folder.output(number), meanwhile);
-      // Only a second kill shows that the trial itself needs too much memory.
-    } while (exit.status() == KILLED && !stopped() && ++attempts < 2);
+    Exit exit = attempt(number, command, cores, machine.readLock());
+    // Only a second failure, without neighbours, shows that the trial itself needs too much memory.
+    if (!stopped() && (exit.status() == KILLED || exit.cause().contains("memory"))) {
+      exit = attempt(number, command, ConfiguredThreads.processors(), machine.writeLock());
+    }
     if (exit.status() == ExitStatus.OK.code()) {
       valid = true;
       Summary summary = Summary.read(folder.run(number).summary());
       return Optional.of(Trial.of(number, values, summary, exit.seconds()));
     }
-    if (!stopped() && isObstacle(exit)) {
+    if (!stopped() && isObstacle(number, exit)) {
       throw new Obstacle(exit.status(), exit.cause());
     }
     return stopped()
         ? Optional.empty()
         : Optional.of(Trial.without(number, values, state(exit), exit.seconds(), why(exit)));
+  }
+
+  private Exit attempt(int number, List<String> command, int cores, Lock turn)
+      throws IOException, InterruptedException {
+    turn.lock();
+    try {
+      folder.discard(number);
+      return execute(command, folder.output(number), cores);
+    } finally {
+      turn.unlock();
+    }
   }
 
   /** The cautions that a trial has printed, such as that a key has no effect. */
@@ -131,7 +158,7 @@ final class TrialRunner {
   }
 
   /** Where the trial's values may be the cause, a dry run without them decides. */
-  private boolean isObstacle(Exit exit) throws IOException, InterruptedException {
+  private boolean isObstacle(int number, Exit exit) throws IOException, InterruptedException {
     int status = exit.status();
     if (status == ExitStatus.PORT.code() || NoRoomException.isFullDisk(exit.cause())) {
       return true;
@@ -142,11 +169,13 @@ final class TrialRunner {
     }
     List<String> command = command("train");
     command.add("--dry-run");
-    Path output = folder.runs().resolve("dry-run.log");
+    Path output = folder.runs().resolve(number + ".dry-run.log");
     Platform.current().files().deleteIfExists(output);
-    Exit dry = execute(command, output, () -> {});
+    Exit dry = execute(command, output, ConfiguredThreads.processors());
     Platform.current().files().deleteUnlessInUse(output);
-    valid |= dry.status() == ExitStatus.OK.code();
+    if (dry.status() == ExitStatus.OK.code()) {
+      valid = true;
+    }
     return dry.status() == status && dry.cause().equals(exit.cause());
   }
 
@@ -157,11 +186,15 @@ final class TrialRunner {
     return command;
   }
 
-  private Exit execute(List<String> arguments, Path output, Runnable meanwhile)
+  private Exit execute(List<String> arguments, Path output, int cores)
       throws IOException, InterruptedException {
     List<String> command = ChildJvm.command(output.toAbsolutePath(), ChildJvm.TRIAL_MAIN);
+    // Unlike --threads, this stays out of the trial's configuration, which users train later.
+    command.add(1, "-XX:ActiveProcessorCount=" + cores);
     command.add(String.valueOf(ProcessHandle.current().pid()));
-    command.add(Files.createDirectories(folder.runs()).toAbsolutePath().toString());
+    Files.createDirectories(folder.runs());
+    Path lock = Path.of(output.toAbsolutePath() + ".lock");
+    command.add(lock.toString());
     command.addAll(arguments);
     long began = System.nanoTime();
     ProcessBuilder builder =
@@ -181,13 +214,18 @@ final class TrialRunner {
     }
     try {
       process.getOutputStream().close();
-      while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS) && !stopped()) {
-        meanwhile.run();
+      while (!stopped() && !process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        peak.accumulateAndGet(
+            Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .mapToLong(p -> Platform.current().memory().resident(p.pid()))
+                .sum(),
+            Math::max);
       }
     } finally {
       Platform.current().processes().killTree(process);
     }
     int status = process.waitFor();
+    Platform.current().files().deleteUnlessInUse(lock);
     double seconds = Math.round((System.nanoTime() - began) / 1e6) / 1e3;
     if (status == ExitStatus.OK.code()) {
       return new Exit(status, "", seconds);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.estafette.training.plan.Measure;
 import org.estafette.training.sweep.Budget;
 import org.estafette.training.sweep.SweepFolder;
@@ -23,12 +22,12 @@ final class TrialRunnerTest {
     String missing = dir.resolve("missing").toString();
     SweepPlan plan =
         new SweepPlan(
-            missing, List.of(), List.of("seed=1,2"), 1, false, Measure.LOSS, Budget.DEFAULT);
+            missing, List.of(), List.of("seed=1,2"), 1, false, Measure.LOSS, Budget.DEFAULT, null);
     try (SweepFolder folder = SweepFolder.create(dir.resolve("sweep"), plan, null)) {
       TrialRunner runner = new TrialRunner(folder, plan);
-      assertThatThrownBy(() -> runner.run(1, Map.of(), () -> {})).isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> runner.run(1, 1)).isInstanceOf(IOException.class);
       runner.stop();
-      assertThat(runner.run(1, Map.of(), () -> {})).isEmpty();
+      assertThat(runner.run(1, 1)).isEmpty();
     }
   }
 }

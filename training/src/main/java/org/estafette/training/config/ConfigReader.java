@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * that return a configuration are short for a {@link Request} that needs no facts.
  */
 public final class ConfigReader {
+  /** The block of a file that makes it an experiment. */
+  public static final String EXPERIMENT = "experiment";
+
   private static final String ROOT = "estafette";
 
   private ConfigReader() {}
@@ -87,6 +90,21 @@ public final class ConfigReader {
    */
   public static Settings file(Path file) {
     Config written = HoconFile.parse(file, "configuration", "");
+    if (written.hasPath(EXPERIMENT)) {
+      throw new ConfigException(
+          file
+              + " is an experiment (expected the configuration of one run); run it with `estafette"
+              + " sweep`");
+    }
+    return file(written, file);
+  }
+
+  /** The same for what all runs of an experiment share. */
+  public static Settings shared(Path file) {
+    return file(HoconFile.parse(file, "configuration", "").withoutPath(EXPERIMENT), file);
+  }
+
+  private static Settings file(Config written, Path file) {
     boolean ofRun = FolderFormat.isOfRun(written);
     Config own = ofRun ? FolderFormat.settings(written, file) : written;
     for (String top : own.root().keySet()) {

@@ -1,6 +1,5 @@
 package org.estafette.training.sweep;
 
-import java.util.List;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
@@ -8,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * When a sweep ends: at the first of two limits, of which one may be null.
  *
- * @param seconds of real time in recorded trials, after which no further one begins
+ * @param seconds of real time, after which no further trial begins
  */
 public record Budget(@Nullable Integer trials, @Nullable Double seconds) {
   /** If the user gives none. */
   public static final Budget DEFAULT = new Budget(20, null);
 
   /** The tables and charts are written anew after each trial. */
-  private static final int MAX_TRIALS = 10_000;
+  static final int MAX_TRIALS = 10_000;
 
   /**
    * The budget of {@code --trials} and {@code --time}; null if neither is given.
@@ -33,10 +32,9 @@ public record Budget(@Nullable Integer trials, @Nullable Double seconds) {
     return trials == null && seconds == null ? null : new Budget(trials, seconds);
   }
 
-  /** Whether another trial may follow these. */
-  public boolean allows(List<Trial> done) {
-    return done.size() < (trials == null ? MAX_TRIALS : trials)
-        && (seconds == null || done.stream().mapToDouble(Trial::realSeconds).sum() < seconds);
+  /** Whether the trial with this number may begin, after trials have taken that long. */
+  public boolean allows(int trial, double spent) {
+    return trial <= (trials == null ? MAX_TRIALS : trials) && (seconds == null || spent < seconds);
   }
 
   /** Such as "20 trials or 30 min". */

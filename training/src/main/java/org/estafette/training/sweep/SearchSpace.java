@@ -10,7 +10,7 @@ import org.estafette.algorithm.search.RandomSearch;
 import org.estafette.training.config.setting.ConfigException;
 
 /** The ranges of a sweep, and the values that its trials get. */
-public record SearchSpace(List<KeyRange> ranges, RandomSearch search) {
+public record SearchSpace(List<KeyRange> ranges, RandomSearch search) implements Design {
   /** A value may suit only some values of the other keys, so it is checked with several. */
   private static final int COMPANIONS = 20;
 
@@ -30,14 +30,19 @@ public record SearchSpace(List<KeyRange> ranges, RandomSearch search) {
     return new SearchSpace(parsed, new RandomSearch(seed));
   }
 
-  /** The values of a trial, by key. */
+  @Override
   public Map<String, String> values(int trial) {
     Map<String, String> values = new LinkedHashMap<>();
     ranges.forEach(range -> values.put(range.key(), range.draw(search, trial)));
     return values;
   }
 
-  /** How many different trials there are; infinite if a key takes real numbers. */
+  @Override
+  public List<String> columns() {
+    return ranges.stream().map(KeyRange::key).toList();
+  }
+
+  @Override
   public double size() {
     return ranges.stream().mapToDouble(KeyRange::size).reduce(1, (a, b) -> a * b);
   }

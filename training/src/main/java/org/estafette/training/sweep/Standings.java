@@ -13,7 +13,7 @@ import org.estafette.training.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
 
 /** The trials of a sweep so far, ranked. */
-public record Standings(SearchSpace space, Measure goal, List<Trial> trials) {
+public record Standings(Design design, Measure goal, List<Trial> trials) {
   /**
    * The {@link Tunability}, in the unit of the score.
    *
@@ -68,13 +68,12 @@ public record Standings(SearchSpace space, Measure goal, List<Trial> trials) {
         Stream.of(Measure.values())
             .filter(m -> m == goal || trials.stream().anyMatch(trial -> trial.result(m) != null))
             .toList();
-    List<String> heads = new ArrayList<>(List.of("trial", "state"));
-    space.ranges().forEach(range -> heads.add(range.key()));
+    List<String> heads = heads(design);
     measures.forEach(measure -> heads.add(measure.toString()));
     heads.add("time");
     List<List<String>> rows = new ArrayList<>(List.of(heads));
     for (Trial trial : ranked()) {
-      List<String> row = start(trial);
+      List<String> row = start(design, trial);
       measures.forEach(measure -> row.add(number(trial.result(measure))));
       row.add(trial.seconds() == null ? "–" : NumberFormats.duration(trial.seconds()));
       rows.add(row);
@@ -82,12 +81,19 @@ public record Standings(SearchSpace space, Measure goal, List<Trial> trials) {
     return rows;
   }
 
+  /** The heads of {@link #start}. */
+  static List<String> heads(Design design) {
+    List<String> heads = new ArrayList<>(List.of("trial", "state"));
+    heads.addAll(design.columns());
+    return heads;
+  }
+
   /** A trial's number, state and values. */
-  List<String> start(Trial trial) {
+  static List<String> start(Design design, Trial trial) {
     List<String> row = new ArrayList<>();
     row.add(String.valueOf(trial.number()));
     row.add(trial.state().toString());
-    space.ranges().forEach(range -> row.add(trial.values().getOrDefault(range.key(), "")));
+    design.columns().forEach(key -> row.add(trial.values().getOrDefault(key, "")));
     return row;
   }
 

@@ -44,7 +44,17 @@ public final class SweepFolder implements AutoCloseable {
       Set.of(FolderScanner.RUN_MARK, LOCK, BASE, BASE + ".part", PLAN + ".part");
 
   private static final List<String> ENTRIES =
-      List.of(PLAN, BASE, "best.conf", "report.html", "trials", "trials.csv", "trials.jsonl");
+      List.of(
+          PLAN,
+          BASE,
+          "best.conf",
+          "report.html",
+          "trials",
+          "trials.csv",
+          "trials.jsonl",
+          "curves.csv",
+          "table.csv",
+          "figure.svg");
 
   /** What remains of a run that is not the best: enough for {@code estafette report}. */
   private static final Set<String> KEPT = Set.of("config.conf", "metrics.jsonl", "summary.json");
@@ -181,17 +191,18 @@ public final class SweepFolder implements AutoCloseable {
         Json.LINES.writerWithDefaultPrettyPrinter().writeValueAsString(plan) + "\n");
   }
 
-  /** Reads the trials that have ended. */
+  /** Reads the trials that have ended, by their numbers. Some before the last may be missing. */
   public List<Trial> trials() throws IOException {
     List<Trial> trials = new ArrayList<>();
     if (Files.exists(record())) {
       for (String line : Files.readAllLines(record())) {
         Trial trial = parse(record(), line, Trial.class);
-        trials.add(trial);
-        if (trial.number() != trials.size()) {
+        int last = trials.isEmpty() ? 0 : trials.getLast().number();
+        if (trial.number() <= last) {
           throw new IOException(
-              record() + " has trial " + trial.number() + " (expected " + trials.size() + ")");
+              record() + " has trial " + trial.number() + " (expected one after " + last + ")");
         }
+        trials.add(trial);
       }
     }
     return trials;
@@ -200,6 +211,21 @@ public final class SweepFolder implements AutoCloseable {
   /** Replaces the list of trials. */
   public void record(List<Trial> trials) throws IOException {
     replace(record(), trials.stream().map(t -> Json.line(t) + "\n").collect(Collectors.joining()));
+  }
+
+  /**
+   * The real seconds in which trials have run, side by side. Earlier releases ran one at a time.
+   */
+  public double spent() throws IOException {
+    Path file = runs().resolve("seconds.json");
+    return Files.exists(file)
+        ? parse(file, Files.readString(file), Double.class)
+        : trials().stream().mapToDouble(Trial::realSeconds).sum();
+  }
+
+  /** Replaces those seconds. */
+  public void spent(double seconds) throws IOException {
+    replace(Files.createDirectories(runs()).resolve("seconds.json"), seconds + "\n");
   }
 
   private Path record() {
@@ -219,6 +245,17 @@ public final class SweepFolder implements AutoCloseable {
   public void discard(int trial) throws IOException {
     Platform.current().files().deleteTree(run(trial).path());
     Platform.current().files().deleteTree(output(trial));
+  }
+
+  /** The same for all trials but these. */
+  public void discardOthers(List<Trial> ended) throws IOException {
+    Set<String> kept = ended.stream().map(t -> "" + t.number()).collect(Collectors.toSet());
+    for (Path file : Folders.listIfExists(runs())) {
+      String number = name(file).replaceFirst("\\..*", "");
+      if (number.matches("[0-9]+") && !kept.contains(number)) {
+        Platform.current().files().deleteTree(file);
+      }
+    }
   }
 
   /**
@@ -242,8 +279,10 @@ public final class SweepFolder implements AutoCloseable {
   private static <T> T parse(Path file, String json, Class<T> type) throws IOException {
     try {
       JsonNode tree = Json.LINES.readValue(json, JsonNode.class);
-      if (type == Trial.class && tree instanceof ObjectNode trial && !trial.has("score")) {
-        trial.putNull("score"); // Only runs that score their answers write one.
+      // Only runs that score their answers have a score, and only experiments a design.
+      String optional = type == Trial.class ? "score" : "experiment";
+      if (tree instanceof ObjectNode fields && !fields.has(optional)) {
+        fields.putNull(optional);
       }
       return Json.LINES
           .readerFor(type)

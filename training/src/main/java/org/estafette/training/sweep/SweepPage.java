@@ -16,11 +16,8 @@ final class SweepPage {
   private SweepPage() {}
 
   static String html(Path folder, SweepPlan plan, Standings standings) {
-    ChartPage page =
-        new ChartPage(
-            String.valueOf(folder.toAbsolutePath().normalize().getFileName()),
-            List.of("Random search: " + plan.describe() + "."));
-    List<KeyRange> ranges = standings.space().ranges();
+    ChartPage page = begin(folder, "Random search", plan);
+    List<KeyRange> ranges = plan.space().ranges();
     standings
         .best()
         .ifPresent(best -> {
@@ -49,6 +46,38 @@ final class SweepPage {
         });
     trials(page, standings);
     return page.html();
+  }
+
+  static String html(SweepReport report, Comparison comparison) {
+    ChartPage page = begin(report.folder().path(), "Experiment", report.plan());
+    List<List<String>> table = comparison.table(false);
+    page.table(
+        "Variants",
+        comparison.describe(),
+        table.getFirst(),
+        table.subList(1, table.size()),
+        ChartPage.Width.SCROLLING);
+    for (String axis : Curves.AXES) {
+      page.image(
+          "Against " + axis,
+          caption(comparison),
+          new Curves(report.folder()).chart(comparison, axis));
+    }
+    trials(page, report.standings());
+    return page.html();
+  }
+
+  static String caption(Comparison comparison) {
+    return comparison.goal().label()
+        + (comparison.seeds() == 1
+            ? " of one seed"
+            : ": mean and range of " + comparison.seeds() + " seeds");
+  }
+
+  private static ChartPage begin(Path folder, String kind, SweepPlan plan) {
+    return new ChartPage(
+        String.valueOf(folder.toAbsolutePath().normalize().getFileName()),
+        List.of(kind + ": " + plan.describe() + "."));
   }
 
   private static void tunability(ChartPage page, Measure goal, Standings.Figures figures) {

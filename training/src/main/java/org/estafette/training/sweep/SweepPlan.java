@@ -1,8 +1,10 @@
 package org.estafette.training.sweep;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.training.plan.Measure;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that decides the trials of a sweep: {@code sweep.json}.
@@ -12,6 +14,7 @@ import org.estafette.training.plan.Measure;
  * @param ranges as they were typed
  * @param seed of the search
  * @param real whether trials are runs of {@code train}, and not of {@code simulate}
+ * @param experiment null for a random search
  */
 public record SweepPlan(
     String directory,
@@ -20,10 +23,17 @@ public record SweepPlan(
     long seed,
     boolean real,
     Measure metric,
-    Budget budget) {
+    Budget budget,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ExperimentDesign experiment) {
   /** The same with another budget. */
   public SweepPlan with(Budget other) {
-    return new SweepPlan(directory, arguments, ranges, seed, real, metric, other);
+    return new SweepPlan(directory, arguments, ranges, seed, real, metric, other, experiment);
+  }
+
+  /** The same with the trials of an experiment. */
+  public SweepPlan with(ExperimentDesign other) {
+    Budget all = new Budget((int) other.size(), null);
+    return new SweepPlan(directory, arguments, ranges, seed, real, metric, all, other);
   }
 
   /** The same with those of the options that it lacks. */
@@ -31,7 +41,7 @@ public record SweepPlan(
     List<String> all =
         Stream.concat(arguments.stream(), more.stream().filter(word -> !arguments.contains(word)))
             .toList();
-    return new SweepPlan(directory, all, ranges, seed, real, metric, budget);
+    return new SweepPlan(directory, all, ranges, seed, real, metric, budget, experiment);
   }
 
   /** The ranges, parsed. */
@@ -39,12 +49,18 @@ public record SweepPlan(
     return SearchSpace.of(ranges, seed);
   }
 
+  /** The experiment, or else the ranges. */
+  public Design design() {
+    return experiment == null ? space() : experiment;
+  }
+
   /** Such as "20 trials in virtual time, seed 1, by validation loss". */
   public String describe() {
     return budget.describe()
         + (real ? ", real runs" : ", in virtual time")
-        + ", seed "
-        + seed
+        + (experiment == null || experiment.seeds() == 1
+            ? ", seed " + seed
+            : ", seeds " + seed + " to " + (seed + experiment.seeds() - 1))
         + ", ranked by "
         + metric.label();
   }

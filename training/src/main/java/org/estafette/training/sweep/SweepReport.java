@@ -3,7 +3,6 @@ package org.estafette.training.sweep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +11,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.training.record.ChartImage;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 
-/** The files that show a sweep's results. They are written anew after each trial. */
+/** The files that show a sweep's results. They are written anew as trials end. */
 public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standings) {
   /** The tables and charts. */
   public Path page() {
@@ -32,28 +32,74 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
     return folder.path().resolve("best.conf");
   }
 
-  /** Writes all files. */
-  public void write() throws IOException {
-    Optional<Trial> best = standings.best();
-    // A user may have deleted the trials' folders to save space.
-    if (best.isPresent() && Files.exists(folder.run(best.get().number()).config())) {
-      RunFolder.replace(best(), configuration(best.get()));
-    }
-    RunFolder.replace(table(), csv());
-    RunFolder.replace(folder.path().resolve("results.json"), json() + "\n");
-    RunFolder.replace(page(), SweepPage.html(folder.path(), plan, standings));
+  /** The ranking of an experiment; empty for a random search. */
+  public Optional<Comparison> comparison() {
+    return Optional.ofNullable(plan.experiment())
+        .map(design -> Comparison.of(design, plan.metric(), standings.trials()));
   }
 
-  /** The ranges, the best trial and the tunability. */
+  /** The trial that {@link #best} repeats. In an experiment, it is the best cell's first seed. */
+  public Optional<Trial> winner() {
+    return comparison()
+        .map(c ->
+            c.rows().stream()
+                .filter(row -> row.rank() != null)
+                .map(row -> row.trials().getFirst())
+                .findFirst())
+        .orElseGet(standings::best);
+  }
+
+  /** Writes all files. */
+  public void write() throws IOException {
+    Optional<Trial> best = winner();
+    if (best.isEmpty()) {
+      Files.deleteIfExists(best());
+    } else if (Files.exists(folder.run(best.get().number()).config())) {
+      // A user may have deleted the trials' folders to save space.
+      RunFolder.replace(best(), configuration(best.get()));
+    }
+    Curves curves = new Curves(folder);
+    RunFolder.replace(table(), csv());
+    write("curves.csv", curves.csv(standings.design(), standings.trials()));
+    write("results.json", json() + "\n");
+    Comparison comparison = comparison().orElse(null);
+    if (comparison == null) {
+      RunFolder.replace(page(), SweepPage.html(folder.path(), plan, standings));
+      return;
+    }
+    write(
+        "table.csv",
+        comparison.table(true).stream().map(SweepReport::line).collect(Collectors.joining()));
+    write(
+        "figure.svg",
+        ChartImage.svg(
+            SweepPage.caption(comparison),
+            curves.chart(comparison, comparison.design().against())));
+    RunFolder.replace(page(), SweepPage.html(this, comparison));
+  }
+
+  private void write(String name, String content) throws IOException {
+    RunFolder.replace(folder.path().resolve(name), content);
+  }
+
+  /** The rows of an experiment, or else the ranges, the best trial and the tunability. */
   public String json() throws IOException {
-    Map<String, String> ranges = new LinkedHashMap<>();
-    standings.space().ranges().forEach(range -> ranges.put(range.key(), range.describe()));
     Map<String, Object> all = new LinkedHashMap<>();
     all.put("metric", plan.metric());
-    all.put("ranges", ranges);
     all.put("trials", standings.trials().size());
-    standings.best().ifPresent(best -> all.put("best", best));
-    standings.tunability().ifPresent(figures -> all.put("tunability", figures));
+    comparison()
+        .ifPresentOrElse(
+            comparison -> {
+              all.put("seeds", comparison.seeds());
+              all.put("rows", comparison.rows());
+            },
+            () -> {
+              Map<String, String> ranges = new LinkedHashMap<>();
+              plan.space().ranges().forEach(range -> ranges.put(range.key(), range.describe()));
+              all.put("ranges", ranges);
+              standings.best().ifPresent(best -> all.put("best", best));
+              standings.tunability().ifPresent(figures -> all.put("tunability", figures));
+            });
     return Json.LINES.writerWithDefaultPrettyPrinter().writeValueAsString(all);
   }
 
@@ -73,8 +119,7 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
   }
 
   private String csv() {
-    List<String> heads = new ArrayList<>(List.of("trial", "state"));
-    standings.space().ranges().forEach(range -> heads.add(range.key()));
+    List<String> heads = Standings.heads(standings.design());
     heads.addAll(
         List.of("validation_loss", "validation_accuracy", "seconds", "real_seconds", "note"));
     boolean scored = standings.trials().stream().anyMatch(trial -> trial.score() != null);
@@ -83,7 +128,7 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
     }
     StringBuilder csv = new StringBuilder(line(heads));
     for (Trial trial : standings.trials()) {
-      List<String> row = standings.start(trial);
+      List<String> row = Standings.start(standings.design(), trial);
       Stream.of(
               trial.validationLoss(),
               trial.validationAccuracy(),

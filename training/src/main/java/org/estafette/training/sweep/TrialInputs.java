@@ -1,5 +1,6 @@
 package org.estafette.training.sweep;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.commons.io.FileUtils;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
@@ -43,8 +45,8 @@ public final class TrialInputs {
   }
 
   /**
-   * Compares the files of a trial's functions with those that earlier trials had, and records any
-   * that is new.
+   * Compares the files of a trial's functions and own classes with those that earlier trials had,
+   * and records any that is new.
    *
    * @throws ConfigException if one has changed
    */
@@ -53,14 +55,22 @@ public final class TrialInputs {
       return;
     }
     RunConfig config = ConfigReader.recorded(trial.config());
-    List<Path> files =
+    Stream<Path> functions =
         Stream.concat(
                 config.rewards().functions().stream(),
                 Stream.of(config.output().evaluation().judge()))
             .filter(EvaluationSection::isReward)
-            .map(RewardsSection::fileOf)
-            .filter(Files::exists)
-            .toList();
+            .map(RewardsSection::fileOf);
+    Stream<Path> classes =
+        config
+            .settings()
+            .all()
+            .map(setting -> String.valueOf(setting.value().unwrapped()))
+            .filter(name -> name.matches("[\\w.$]+"))
+            .map(name -> ClassLoader.getSystemResource(name.replace('.', '/') + ".class"))
+            .flatMap(url -> Stream.ofNullable(FileUtils.toFile(url)))
+            .map(File::toPath);
+    List<Path> files = Stream.concat(functions, classes).filter(Files::exists).toList();
     Path record = sweep.runs().resolve("functions.json");
     Map<String, String> digests = new TreeMap<>();
     if (Files.exists(record)) {
@@ -72,7 +82,7 @@ public final class TrialInputs {
         throw new ConfigException(
             file
                 + " has changed since the sweep's earlier trials (expected no change, so that their"
-                + " scores compare); put it back as it was, or begin a new sweep");
+                + " results compare); put it back as it was, or begin a new sweep");
       }
     }
     if (!files.isEmpty()) {

@@ -11,10 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.estafette.platform.Folders;
 import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.faultplan.FaultPlanReader;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.sweep.ExperimentDesign;
+import org.estafette.training.sweep.ExperimentFile;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -36,6 +40,7 @@ final class ShippedConfigurationsTest {
           all.filter(f ->
                   f.toString().endsWith(".conf")
                       && !f.startsWith(FAULTS)
+                      && !f.startsWith(CONF.resolve("experiments"))
                       && !f.startsWith(CONF.resolve("recipes")))
               .sorted()
               .toList();
@@ -51,6 +56,23 @@ final class ShippedConfigurationsTest {
                   assertThat(config.name()).isEqualTo(name);
                   assertThat(config.isSet("recipe")).isTrue();
                   assertThat(config.synchronous()).isEqualTo(name.endsWith("-sync"));
+                }));
+  }
+
+  @TestFactory
+  Stream<DynamicTest> isAnExperiment() throws IOException {
+    return Folders.list(CONF.resolve("experiments")).stream()
+        .filter(f -> f.toString().endsWith(".conf"))
+        .map(f ->
+            DynamicTest.dynamicTest(
+                f.getFileName().toString(),
+                () -> {
+                  ExperimentDesign design = ExperimentFile.of(f).orElseThrow().design(1);
+                  for (int trial = 1; trial <= design.cells().size(); trial++) {
+                    Request.of(ConfigReader.set(design.settings(trial)))
+                        .withFile(ConfigReader.shared(f))
+                        .resolve();
+                  }
                 }));
   }
 

@@ -1,0 +1,146 @@
+package org.estafette.training.sweep;
+
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
+import org.estafette.training.plan.Measure;
+import org.estafette.training.record.Chart;
+import org.estafette.training.record.FolderContents;
+import org.estafette.training.record.Metric;
+import org.estafette.training.record.summary.TaskScore;
+import org.estafette.training.record.summary.TaskScores;
+import org.jspecify.annotations.Nullable;
+
+/** The curves of a sweep's trials, as rows and as a figure. */
+record Curves(SweepFolder folder) {
+  /** What a figure can have on its x axis. */
+  static final List<String> AXES = List.of("time", "steps", "tokens");
+
+  /** More bands could not be told apart. */
+  private static final int MOST_BANDS = 8;
+
+  private List<Metric.ProgressPoint> of(Trial trial) {
+    return Uncheck.get(() -> FolderContents.load(folder.run(trial.number()))).progress().toList();
+  }
+
+  /** A row for each point of each trial that has run. */
+  String csv(Design design, List<Trial> trials) {
+    List<String> heads = Standings.heads(design);
+    heads.addAll(
+        List.of(
+            "seconds",
+            "steps",
+            "tokens",
+            "train_loss",
+            "validation_loss",
+            "validation_accuracy",
+            "score",
+            "validated_tokens"));
+    StringBuilder csv = new StringBuilder(SweepReport.line(heads));
+    for (Trial trial : trials) {
+      String start = SweepReport.line(Standings.start(design, trial)).replace('\n', ',');
+      for (Metric.ProgressPoint p : of(trial)) {
+        csv.append(start)
+            .append(
+                Stream.<@Nullable Number>of(
+                        p.seconds(),
+                        p.localSteps(),
+                        p.tokens(),
+                        p.trainLoss(),
+                        p.validationLoss(),
+                        p.validationAccuracy(),
+                        result(p, Measure.SCORE),
+                        p.hasValidation() ? p.tokensOfValidation() : null)
+                    .map(n -> n == null || Double.isNaN(n.doubleValue()) ? "" : n.toString())
+                    .collect(Collectors.joining(",", "", "\n")));
+      }
+    }
+    return csv.toString();
+  }
+
+  private static @Nullable Double result(Metric.ProgressPoint p, Measure measure) {
+    return switch (measure) {
+      case LOSS -> p.validationLoss();
+      case ACCURACY -> p.validationAccuracy();
+      case SCORE ->
+          Optional.ofNullable(p.heldOut())
+              .or(() -> Optional.ofNullable(p.score()).map(TaskScores::after))
+              .map(TaskScore::value)
+              .orElse(null);
+    };
+  }
+
+  /** For each variant the mean, and a band from its lowest to its highest seed. */
+  Chart chart(Comparison comparison, String axis) {
+    Map<String, List<NavigableMap<Double, Double>>> bands = new LinkedHashMap<>();
+    Set<Double> at = new TreeSet<>();
+    for (Comparison.Row row : comparison.leaders().stream().limit(MOST_BANDS).toList()) {
+      List<NavigableMap<Double, Double>> seeds =
+          row.trials().stream().map(t -> validations(t, comparison.goal(), axis)).toList();
+      at.addAll(seeds.getFirst().keySet());
+      seeds.stream()
+          .filter(seed -> !seed.isEmpty())
+          .forEach(seed -> at.addAll(List.of(seed.firstKey(), seed.lastKey())));
+      bands.put(row.cell().name() + (row.mean() == null ? ": " + row.verdict() : ""), seeds);
+    }
+    List<Chart.Series> series = new ArrayList<>();
+    bands.forEach((name, seeds) -> {
+      // A seed without a value makes all three NaN, so a band ends where its first seed does.
+      List<DoubleSummaryStatistics> spread =
+          at.stream()
+              .map(x -> seeds.stream().mapToDouble(seed -> between(seed, x)).summaryStatistics())
+              .toList();
+      Function<Function<DoubleSummaryStatistics, Double>, List<@Nullable Double>> line =
+          figure -> new ArrayList<>(spread.stream().map(figure).toList());
+      series.add(
+          new Chart.Series(
+              name,
+              line.apply(s -> s.getAverage()),
+              Chart.Mark.LINE,
+              line.apply(s -> s.getMin()),
+              line.apply(s -> s.getMax())));
+    });
+    return new Chart(
+        Chart.Axis.of(axis.equals("time") ? "seconds" : axis + " of all workers", false),
+        Chart.Axis.of(comparison.goal().label(), false),
+        List.copyOf(at),
+        series);
+  }
+
+  /** A real run goes on while it validates, so the validated model is older than its point. */
+  private NavigableMap<Double, Double> validations(Trial trial, Measure goal, String axis) {
+    NavigableMap<Double, Double> curve = new TreeMap<>();
+    for (Metric.ProgressPoint p : of(trial)) {
+      Double y = result(p, goal);
+      double tokens = (double) p.tokensOfValidation();
+      double steps = p.localSteps() * tokens / Math.max(1, p.tokens());
+      if (y != null && Double.isFinite(y)) {
+        curve.put(axis.equals("time") ? p.seconds() : axis.equals("steps") ? steps : tokens, y);
+      }
+    }
+    return curve;
+  }
+
+  /** Interpolates linearly; NaN outside of the curve. */
+  private static double between(NavigableMap<Double, Double> curve, double x) {
+    Map.Entry<Double, Double> before = curve.floorEntry(x);
+    Map.Entry<Double, Double> after = curve.ceilingEntry(x);
+    if (before == null || after == null) {
+      return Double.NaN;
+    }
+    double share =
+        x == before.getKey() ? 0 : (x - before.getKey()) / (after.getKey() - before.getKey());
+    return before.getValue() + share * (after.getValue() - before.getValue());
+  }
+}

@@ -1,0 +1,185 @@
+package org.estafette.training.sweep;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.training.config.ConfigReader;
+import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.config.setting.HoconFile;
+import org.estafette.training.config.setting.Settings;
+import org.estafette.training.config.setting.Source;
+
+/** Reads the block {@code experiment} of a configuration. */
+public record ExperimentFile(Path file, Config block) {
+  private static final List<String> KEYS = List.of("variants", "grid", "seeds", "against");
+
+  /** Empty if the file has no such block. */
+  public static Optional<ExperimentFile> of(Path file) {
+    return switch (HoconFile.parse(file, "configuration", "").root().get(ConfigReader.EXPERIMENT)) {
+      case null -> Optional.empty();
+      case ConfigValue value -> Optional.of(new ExperimentFile(file, section(value, "experiment")));
+    };
+  }
+
+  /**
+   * The trials. Whether a run can have their keys is not checked.
+   *
+   * @throws ConfigException if the block is malformed
+   */
+  public ExperimentDesign design(long firstSeed) throws IOException {
+    block
+        .root()
+        .forEach((key, value) ->
+            require(
+                KEYS.contains(key),
+                value,
+                "unknown key experiment." + key,
+                "one of " + String.join(", ", KEYS)));
+    Config all =
+        block.withFallback(
+            ConfigFactory.parseString("variants {}, grid {}, seeds = 5, against = time"));
+    String seeds = text(all.getValue("seeds"));
+    require(
+        seeds.matches("[1-9][0-9]{0,3}"),
+        all.getValue("seeds"),
+        "experiment.seeds = " + seeds,
+        "their number, 1 … 9999");
+    String against = text(all.getValue("against"));
+    require(
+        Curves.AXES.contains(against),
+        all.getValue("against"),
+        "experiment.against = " + against,
+        "time, steps or tokens");
+    ConfigObject variants = section(all.getValue("variants"), "experiment.variants").root();
+    List<ExperimentDesign.Cell> cells = new ArrayList<>();
+    int most = Budget.MAX_TRIALS / Integer.parseInt(seeds);
+    for (String name : variants.isEmpty() ? List.of("base") : inOrder(variants)) {
+      Config own =
+          section(variants.getOrDefault(name, ConfigFactory.empty().root()), "the variant " + name);
+      Map<String, ConfigValue> keys = keys(own.withoutPath("grid").root(), name);
+      Map<String, ConfigValue> grid = keys(all.getValue("grid"), "experiment.grid");
+      grid.keySet().removeAll(keys.keySet());
+      if (own.hasPath("grid")) {
+        grid.putAll(keys(own.getValue("grid"), "the grid of " + name));
+      }
+      grid.forEach((key, value) ->
+          require(
+              !keys.containsKey(key),
+              value,
+              name + " sets " + key + " and has it in its grid",
+              "only one of the two"));
+      Map<String, String> fixed = new TreeMap<>();
+      keys.forEach((key, value) -> fixed.put(key, text(value)));
+      points(grid)
+          .limit(most + 1L)
+          .forEach(point -> cells.add(new ExperimentDesign.Cell(name, fixed, point)));
+      require(
+          cells.size() <= most,
+          block.root(),
+          "too many trials",
+          "at most " + Budget.MAX_TRIALS + ", so use fewer values or seeds");
+    }
+    return new ExperimentDesign(cells, firstSeed, Integer.parseInt(seeds), against);
+  }
+
+  /** Every combination of the lists' values. */
+  private static Stream<Map<String, String>> points(Map<String, ConfigValue> grid) {
+    Stream<Map<String, String>> points = Stream.of(Map.of());
+    for (Map.Entry<String, ConfigValue> axis : grid.entrySet()) {
+      List<String> values =
+          axis.getValue() instanceof ConfigList list
+              ? list.stream().map(ExperimentFile::text).toList()
+              : List.of();
+      require(
+          !values.isEmpty() && Set.copyOf(values).size() == values.size(),
+          axis.getValue(),
+          "the grid has " + axis.getKey() + " = " + text(axis.getValue()),
+          "a list of different values, such as [0.1, 0.3]");
+      points =
+          points.flatMap(point ->
+              values.stream()
+                  .map(value -> {
+                    Map<String, String> longer = new TreeMap<>(point);
+                    longer.put(axis.getKey(), value);
+                    return longer;
+                  }));
+    }
+    return points;
+  }
+
+  /** A variant may include a whole configuration, and its own keys then take precedence. */
+  private static Map<String, ConfigValue> keys(ConfigValue value, String what) {
+    Config own = section(value, what);
+    Map<String, ConfigValue> keys = new TreeMap<>();
+    Stream.of(own.withOnlyPath("estafette"), own.withoutPath("estafette").atKey("estafette"))
+        .flatMap(tree -> Settings.of(tree, Source.USER).all())
+        .forEach(setting -> keys.put(setting.key(), setting.value()));
+    require(
+        !keys.containsKey("seed"),
+        value,
+        what + " has a seed",
+        "none, as all share theirs: experiment.seeds is their number, and estafette.seed the"
+            + " first");
+    return keys;
+  }
+
+  /** The parser keeps no order, so each name is looked up where the text nests it least deeply. */
+  private List<String> inOrder(ConfigObject variants) throws IOException {
+    String text =
+        UnicodeText.decode(Files.readAllBytes(file))
+            .replaceAll("(\"(?:\\\\.|[^\"\\\\\n])*+\")|(#|//).*", "$1")
+            .replaceFirst("(?s).*?\\bvariants\\b", "");
+    Comparator<Integer> byDepth =
+        Comparator.comparingInt(
+            at -> text.chars().limit(at).map(c -> c == '{' ? 1 : c == '}' ? -1 : 0).sum());
+    Function<String, Integer> place =
+        name ->
+            Pattern.compile("(?<![\\w-])" + Pattern.quote(name) + "\"?\\s*[{=:.]")
+                .matcher(text)
+                .results()
+                .map(MatchResult::start)
+                .min(byDepth)
+                .orElse(-1);
+    return variants.keySet().stream()
+        .sorted(
+            Comparator.comparing(place)
+                .thenComparing(name -> variants.getOrDefault(name, variants).origin().lineNumber()))
+        .toList();
+  }
+
+  /** As it was written, unless it needs quotes. */
+  private static String text(ConfigValue value) {
+    String json = value.render(ConfigRenderOptions.concise());
+    return json.matches("(?!null$)\"?[\\w.+-]+\"?") ? value.atKey("v").getString("v") : json;
+  }
+
+  private static Config section(ConfigValue value, String what) {
+    require(value instanceof ConfigObject, value, what + " is " + text(value), "keys in { … }");
+    return ((ConfigObject) value).toConfig();
+  }
+
+  private static void require(boolean holds, ConfigValue where, String seen, String expected) {
+    if (!holds) {
+      throw new ConfigException(
+          where.origin().description() + ": " + seen + " (expected " + expected + ")");
+    }
+  }
+}
