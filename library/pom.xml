@@ -15,6 +15,11 @@
       <artifactId>estafette-core</artifactId>
     </dependency>
     <dependency>
+      <!-- The test kit starts its processes through the command line. -->
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-cli</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.estafette</groupId>
       <artifactId>estafette-cuda</artifactId>
     </dependency>

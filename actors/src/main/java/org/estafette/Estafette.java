@@ -31,6 +31,6 @@ public final class Estafette {
    * @throws IOException if the data cannot be read or the run's folder cannot be written
    */
   public static Training train(TrainingConfig config) throws IOException {
-    return Training.start(config);
+    return Training.start(config, _ -> {});
   }
 }

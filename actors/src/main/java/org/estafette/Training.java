@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.manage.Management;
@@ -38,6 +39,7 @@ public final class Training implements AutoCloseable {
   private static final String CALLER = "the program that started it";
 
   private final TrainingConfig config;
+  private final Listeners audience;
   private final RunParts parts;
   private final RunFolder folder;
   private final RecordedRun record;
@@ -46,21 +48,23 @@ public final class Training implements AutoCloseable {
       Executors.newSingleThreadExecutor(task -> new Thread(task, "estafette-progress"));
   private final CompletableFuture<TrainingResult> result = new CompletableFuture<>();
   private volatile @Nullable RuntimeException listenerFailure;
-  private long reportedTokens;
 
   private Training(
       TrainingConfig config,
       RunParts parts,
       RunFolder folder,
       @Nullable Resumption resumed,
-      boolean local)
+      boolean local,
+      Consumer<Metric> observer)
       throws IOException {
     this.config = config;
+    this.audience = new Listeners(config);
     this.parts = parts;
     this.folder = folder;
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     this.record =
-        RecordedRun.open(folder, parts, checkpoints, resumed, this::onMetric, config::report);
+        RecordedRun.open(
+            folder, parts, checkpoints, resumed, observer.andThen(this::onMetric), config::report);
     try {
       int workers = parts.config().workers().count();
       this.coordinator =
@@ -72,7 +76,10 @@ public final class Training implements AutoCloseable {
     }
   }
 
-  static Training start(TrainingConfig config) throws IOException {
+  /**
+   * @param observer gets each metric, on the thread that decides on updates
+   */
+  static Training start(TrainingConfig config, Consumer<Metric> observer) throws IOException {
     JvmFlags.check();
     if (!JvmFlags.fast()) {
       config.report(
@@ -98,7 +105,7 @@ public final class Training implements AutoCloseable {
                 ? Resumption.read(
                     folder, RecordedRun.checkpoints(folder, parts), parts.budget(), config::report)
                 : null;
-        Training training = new Training(config, parts, folder, resumed, setup.local());
+        Training training = new Training(config, parts, folder, resumed, setup.local(), observer);
         training.begin();
         return training;
       } catch (IOException | RuntimeException e) {
@@ -163,21 +170,9 @@ public final class Training implements AutoCloseable {
 
   /** Called by the thread that decides on updates, which must not wait for a listener. */
   private void onMetric(Metric metric) {
-    switch (metric) {
-      case Metric.ProgressPoint p when p.hasValidation() || p.tokens() != reportedTokens -> {
-        reportedTokens = p.tokens();
-        long budget = record.monitor().now().budgetTokens();
-        listeners.execute(() -> callListener(() -> config.report(progress(p, budget))));
-      }
-      case Metric.WorkerEvent e when e.kind() != Metric.Kind.JOINED ->
-          listeners.execute(() ->
-              callListener(
-                  () -> config.report(e.worker() + " " + e.kind().json() + ": " + e.reason())));
-      case Metric.RunEvent e when e.kind() != Metric.RunKind.MEMBER ->
-          listeners.execute(
-              () -> callListener(() -> config.report("run " + e.kind().json() + ": " + e.text())));
-      default -> {}
-    }
+    audience
+        .call(metric, () -> record.monitor().now().budgetTokens())
+        .ifPresent(call -> listeners.execute(() -> callListener(call)));
   }
 
   private void callListener(Runnable call) {
@@ -192,16 +187,21 @@ public final class Training implements AutoCloseable {
     }
   }
 
-  private static Progress progress(Metric.ProgressPoint p, long budget) {
-    return new Progress(
-        p.seconds(),
-        p.tokens(),
-        budget,
-        p.trainLoss(),
-        p.validationLoss(),
-        p.validationAccuracy(),
-        p.tokensPerSecond(),
-        p.workers());
+  RunControl.Reply inject(String fault) {
+    return coordinator.control().fault(fault, CALLER).toCompletableFuture().join();
+  }
+
+  void thaw() {
+    coordinator.thaw();
+  }
+
+  boolean ended() {
+    return result.isDone();
+  }
+
+  /** The vectors that have not been released. */
+  long leased() {
+    return coordinator.leased();
   }
 
   /** The run's folder. */

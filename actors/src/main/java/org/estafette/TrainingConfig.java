@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,14 @@ public final class TrainingConfig {
   /** The defaults of {@code estafette train}. */
   public static TrainingConfig defaults() {
     return of(null, null);
+  }
+
+  /**
+   * A task for tests that needs no file: three workers train a GPT of one layer on a generated
+   * text, in 80 rounds of 5 steps.
+   */
+  public static TrainingConfig tiny() {
+    return TinyTask.config();
   }
 
   /** A configuration file, as {@code estafette train FILE} reads it. */
@@ -171,6 +180,10 @@ public final class TrainingConfig {
   }
 
   MachineSetup open() throws IOException {
+    return MachineSetup.inThisJvm(start());
+  }
+
+  RunStart start() throws IOException {
     RunFolder existing = resumed == null ? null : RunFolder.open(resumed);
     Request request = Request.of(file, ConfigReader.set(settings));
     if (existing != null) {
@@ -192,7 +205,33 @@ public final class TrainingConfig {
           "lora() for a run without adapters (expected model(...) as well, and a model.lora.rank"
               + " above 0)");
     }
-    return MachineSetup.inThisJvm(new RunStart(request, folder, existing));
+    return new RunStart(request, folder, existing);
+  }
+
+  /** The arguments with which {@code estafette train} does the same. */
+  List<String> arguments() {
+    List<String> words = new ArrayList<>();
+    if (file != null) {
+      words.add(file.toAbsolutePath().toString());
+    }
+    if (resumed != null) {
+      words.addAll(List.of("--resume", "--out=" + resumed));
+    } else if (folder != null) {
+      words.add("--out=" + folder);
+    }
+    if (task.model() != null) {
+      words.add("--model=" + task.model());
+    }
+    if (task.presets().contains(Preset.ADAPTERS)) {
+      words.add("--lora");
+    }
+    settings.forEach((key, value) -> words.add("--set=" + key + "=" + value));
+    return words;
+  }
+
+  /** The run's folder, if the configuration names one. */
+  Path folderOr(Path otherwise) {
+    return resumed != null ? resumed : folder != null ? folder : otherwise;
   }
 
   boolean resumes() {

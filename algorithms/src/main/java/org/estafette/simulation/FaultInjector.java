@@ -34,7 +34,17 @@ final class FaultInjector {
   }
 
   void schedule() {
-    for (FaultPlan.Timed t : plan.faults()) {
+    schedule(plan.faults());
+  }
+
+  /** Adds to the plan. */
+  void add(FaultPlan more) {
+    schedule(more.faults());
+    more.versioned().forEach(triggers::add);
+  }
+
+  private void schedule(List<FaultPlan.Timed> faults) {
+    for (FaultPlan.Timed t : faults) {
       simulator.schedule(t.at(), PeerId.SERVER, 0, new ScheduledEvent.Mishap(t.fault()));
     }
   }

@@ -24,6 +24,7 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.fault.ActiveFaults;
 import org.estafette.fault.FaultEvent;
+import org.estafette.fault.FaultPlan;
 import org.estafette.history.HistoryListener;
 import org.estafette.memory.Lease;
 
@@ -380,6 +381,11 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
   /** The newest incarnation of the worker in that slot; 0 if there was none. */
   public final int incarnation(int slot) {
     return nodes.get(slot).incarnation;
+  }
+
+  /** Adds faults to the plan; none may be due before {@link #now}. */
+  public final void inject(FaultPlan more) {
+    injector.add(more);
   }
 
   /** Reports the faults that are still active: the run is over. */

@@ -22,6 +22,14 @@ class VersionTest {
     expectVersion("docs/examples/library/pom.xml", "<estafette.version>([^<]+)");
   }
 
+  @Test
+  void theLibrarysPageShouldNameTheVersionOfAkka() throws IOException {
+    assertThat(first("docs/library.md", "Akka ([0-9.]*[0-9])"))
+        .isEqualTo(first("pom.xml", "<akka.version>([^<]+)"));
+    assertThat(first("docs/library.md", "Akka HTTP ([0-9.]*[0-9])"))
+        .isEqualTo(first("pom.xml", "<akka.http.version>([^<]+)"));
+  }
+
   private static void expectVersion(String file, String pattern) throws IOException {
     assertThat(first(file, pattern)).as(file).isEqualTo(version());
   }

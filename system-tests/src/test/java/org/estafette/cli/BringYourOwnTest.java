@@ -2,6 +2,8 @@ package org.estafette.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -174,6 +176,22 @@ final class BringYourOwnTest {
     assertThat(InProcessCli.call(dir, "compile", empty.toString(), "--to", "x").err())
         .contains("expected Java files");
     assertThat(InProcessCli.call(dir, "classpath").out()).contains(".jar");
+  }
+
+  @Test
+  void oneJarShouldStandForTheClassPathAndReplaceNoOtherFile() throws Exception {
+    Path jar = dir.resolve("estafette.jar");
+    for (int i = 0; i < 2; i++) {
+      assertThat(InProcessCli.call("classpath", "--jar", jar.toString()).status()).isZero();
+    }
+    try (URLClassLoader alone = new URLClassLoader(new URL[] {jar.toUri().toURL()}, null)) {
+      assertThat(alone.getResource("org/estafette/TestRun.class")).isNotNull();
+      assertThat(alone.getResource("akka/actor/Actor.class")).isNotNull();
+    }
+    Path other = Files.writeString(dir.resolve("mine.jar"), "mine");
+    assertThat(InProcessCli.call("classpath", "--jar", other.toString()).err())
+        .contains("expected a new file");
+    assertThat(other).hasContent("mine");
   }
 
   @Test

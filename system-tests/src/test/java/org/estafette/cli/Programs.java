@@ -55,7 +55,7 @@ public final class Programs implements AutoCloseable {
   }
 
   /** Estafette's folders in shared memory that a process has mapped. */
-  static Set<Path> shared(Process p) throws IOException {
+  public static Set<Path> shared(ProcessHandle p) throws IOException {
     String maps = Files.readString(Path.of("/proc", Long.toString(p.pid()), "maps"));
     return SHARED
         .matcher(maps)

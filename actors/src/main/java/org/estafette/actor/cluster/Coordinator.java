@@ -367,6 +367,16 @@ public final class Coordinator extends Role implements AutoCloseable {
     return server.port;
   }
 
+  /** Thaws a server that a fault has frozen, so that it can take the command to stop. */
+  public void thaw() {
+    server.closing();
+  }
+
+  /** The vectors of the tensor channel that have not been released. */
+  public long leased() {
+    return port().leased();
+  }
+
   /** Leaves the cluster and frees the channel. */
   @Override
   public void close() {

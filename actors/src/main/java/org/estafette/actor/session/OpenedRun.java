@@ -255,6 +255,13 @@ public record OpenedRun(
     }
   }
 
+  /** Closes the log if it is that run's, because Windows cannot delete an open file. */
+  public static void closeLog(RunFolder folder) {
+    if (hasLogback()) {
+      LoggingDefaults.close(log(folder));
+    }
+  }
+
   private static String log(RunFolder folder) {
     return folder.logs().resolve("estafette.log").toString();
   }
@@ -281,10 +288,7 @@ public record OpenedRun(
         former.write(folder);
       }
     } else if (!hasCheckpoint(folder)) {
-      if (hasLogback()) {
-        // Windows would keep the open log, and the next attempt would find --out not empty.
-        LoggingDefaults.close(log(folder));
-      }
+      closeLog(folder); // Or the next attempt would find --out not empty on Windows.
       Platform.current().files().deleteTreeUnlessInUse(folder.path());
     }
   }

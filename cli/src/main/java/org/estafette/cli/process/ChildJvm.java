@@ -1,14 +1,18 @@
 package org.estafette.cli.process;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.commons.io.IOUtils;
 import org.apache.commons.io.function.Uncheck;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ClusterSection.Survivors;
+import org.jspecify.annotations.Nullable;
 
 /** Child processes, which use the same java, JVM options and class path as this process. */
 public final class ChildJvm {
@@ -42,6 +46,8 @@ public final class ChildJvm {
           "-XX:Tier4CompileThreshold=300000",
           "-XX:Tier4BackEdgeThreshold=800000");
 
+  private static @Nullable Path unpacked;
+
   private ChildJvm() {}
 
   /**
@@ -65,9 +71,7 @@ public final class ChildJvm {
     command.add("@" + options());
     command.addAll(LAUNCHER_FLAGS);
     command.add("-Destafette.home=" + System.getProperty("estafette.home", "."));
-    if (System.getProperty(OPTIONS) != null) {
-      command.add("-D" + OPTIONS + "=" + options());
-    }
+    command.add("-D" + OPTIONS + "=" + options());
     command.add("-Destafette.log=" + log);
     if (Runtime.version().feature() > TESTED_JDK) {
       command.add("-D" + JDK_ADMITTED + "=true");
@@ -105,9 +109,26 @@ public final class ChildJvm {
 
   private static Path options() {
     String given = System.getProperty(OPTIONS);
-    return given != null
-        ? Path.of(given)
-        : Path.of(System.getProperty("estafette.home", "."), "conf", "jvm.options");
+    String home = System.getProperty("estafette.home");
+    if (given != null) {
+      return Path.of(given);
+    }
+    return home != null
+        ? Path.of(home, "conf", "jvm.options")
+        : Uncheck.get(ChildJvm::optionsOfLibrary);
+  }
+
+  /**
+   * A program that uses the library has no launcher, and so only the flags in the library's jar.
+   */
+  private static synchronized Path optionsOfLibrary() throws IOException {
+    if (unpacked == null) {
+      byte[] flags =
+          IOUtils.resourceToByteArray("org/estafette/jvm.options", ChildJvm.class.getClassLoader());
+      unpacked = Files.write(Files.createTempFile("estafette-", ".options"), flags);
+      unpacked.toFile().deleteOnExit();
+    }
+    return unpacked;
   }
 
   /**

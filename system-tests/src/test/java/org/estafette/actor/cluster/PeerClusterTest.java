@@ -7,27 +7,33 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.estafette.RunEvent;
+import org.estafette.RunHistory;
+import org.estafette.TestRun;
+import org.estafette.TrainingConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.RunResult;
-import org.estafette.algorithm.server.ServerState;
+import org.estafette.cli.Programs;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.TopologyStatus;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.summary.Exchanges;
+import org.estafette.training.record.summary.Summary;
 import org.estafette.training.run.FailingModel;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.TinyRuns;
 import org.estafette.training.simulation.WitnessMailbox;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +50,7 @@ final class PeerClusterTest {
   @TempDir Path dir;
   private Path text = Path.of("");
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
-  private long run = System.nanoTime();
+  private final long run = System.nanoTime();
 
   @BeforeEach
   void writeText() throws Exception {
@@ -64,19 +70,36 @@ final class PeerClusterTest {
     }
   }
 
+  private static TrainingConfig tiny(String strategy) {
+    return TrainingConfig.tiny()
+        .set("workers.count", 4)
+        .set("strategy", strategy)
+        .set("management.enabled", false);
+  }
+
+  private static RunHistory train(TrainingConfig config) throws Exception {
+    try (TestRun run = TestRun.inThisJvm(config)) {
+      Set<Path> shared = Programs.shared(ProcessHandle.current());
+      RunHistory history = run.finish();
+      assertThat(history.result().finished()).isTrue();
+      assertThat(history.violations()).isEmpty();
+      assertThat(shared).noneMatch(Files::exists);
+      return history;
+    }
+  }
+
   private RunParts parts(String... more) throws Exception {
     Stream<String> common = Stream.of("workers.count", "4", "evaluation.sample", "0");
     return TinyRuns.parts(text, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
   }
 
-  private Coordinator.Plan plan(RunParts parts, @Nullable ServerState resume, int local, int more)
-      throws Exception {
+  private Coordinator.Plan plan(RunParts parts, int local, int more) throws Exception {
     return new Coordinator.Plan(
         run,
         parts,
         new RunMonitor(parts.config().tokens(), metrics::add),
         parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
-        resume,
+        null,
         local,
         more,
         Origin.none(parts.config().name()));
@@ -121,34 +144,22 @@ final class PeerClusterTest {
       throws Exception {
     // Asynchronous workers do not wait for each other, so a late starter needs time for a round.
     long tokens = key.endsWith("asynchronous") || value.equals("ad-psgd") ? 25_600 : 9_600;
-    try (RunParts parts =
-        parts("strategy", strategy, key, value, "tokens", String.valueOf(tokens))) {
-      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
-      RunResult ended;
-      try (coordinator) {
-        ended = end(coordinator);
-      }
-      assertThat(ended.reason()).isEqualTo("finished");
-      assertThat(ended.failure()).isEmpty();
-      assertThat(ended.checkpoint()).isNotNull();
-      assertThat(CheckpointStore.verify(requireNonNull(ended.checkpoint())).ok()).isTrue();
-      RunMonitor.Snapshot s = coordinator.now();
-      double first = rounds().findFirst().orElseThrow().loss();
-      assertThat(s.trainLoss()).isLessThan(first - 0.2);
-      assertThat(s.validated().validationLoss()).isNotNull().isLessThan(first - 0.2);
-      assertThat(s.tokens()).isGreaterThanOrEqualTo(tokens);
-      assertThat(rounds().mapToLong(Metric.PushRecord::tokens).sum()).isEqualTo(s.tokens());
-      for (int i = 0; i < 4; i++) {
-        assertThat(rounds("worker-" + i)).as("rounds of worker-" + i).isPositive();
-      }
-      Exchanges e = exchanges(coordinator);
-      assertThat(e.consensus()).isNotNull().isBetween(0.0, 100.0);
-      assertThat(e.fresh()).isPositive();
-      assertThat(e.repairs()).isZero();
-      assertThat(s.restarts()).isZero();
-      assertThat(s.updates().pushes().refused()).doesNotContainKeys("not_finite", "wrong_shape");
-      assertThat(coordinator.port().leased()).as("leased vectors").isZero();
-    }
+    RunHistory history = train(tiny(strategy).set(key, value).set("tokens", tokens));
+    Summary summary = history.result().summary();
+    assertThat(CheckpointStore.verify(history.result().checkpoint()).ok()).isTrue();
+    List<RunHistory.Push> rounds =
+        history.pushes().stream().filter(RunHistory.Push::applied).toList();
+    assertThat(summary.finalLoss()).isLessThan(rounds.getFirst().loss() - 0.2);
+    assertThat(summary.validationLoss()).isNotNull().isLessThan(rounds.getFirst().loss() - 0.2);
+    assertThat(summary.tokens()).isGreaterThanOrEqualTo(tokens);
+    assertThat(rounds.stream().mapToLong(RunHistory.Push::tokens).sum())
+        .isEqualTo(summary.tokens());
+    assertThat(rounds.stream().map(RunHistory.Push::worker).distinct()).hasSize(4);
+    assertThat(summary.exchanges().consensus()).isNotNull().isBetween(0.0, 100.0);
+    assertThat(summary.exchanges().fresh()).isPositive();
+    assertThat(summary.exchanges().repairs()).isZero();
+    assertThat(summary.workerRestarts()).isZero();
+    assertThat(summary.pushes().refused()).doesNotContainKeys("not_finite", "wrong_shape");
   }
 
   @Test
@@ -159,7 +170,7 @@ final class PeerClusterTest {
             "mailbox", WitnessMailbox.class.getName(),
             "tokens", "100000000",
             "local-steps.count", "3")) {
-      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
+      Coordinator coordinator = Coordinator.start(plan(parts, 4, 0));
       try (coordinator) {
         // Workers send their figures only now and then, so the run must last until they have.
         await()
@@ -181,18 +192,13 @@ final class PeerClusterTest {
 
   @Test
   void shouldHoldNothingOverInRoundsWhenNothingIsLost() throws Exception {
-    try (RunParts parts = parts("strategy", "gossip")) {
-      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
-      try (coordinator) {
-        assertThat(end(coordinator).finished()).isTrue();
-      }
-      assertThat(rounds().map(Metric.PushRecord::mix)).allMatch(m -> m != null && m.held() == 0);
-      // All workers finish the round that exhausts the budget, so their counts are equal.
-      long each = rounds("worker-0");
-      assertThat(each).isBetween(20L, 21L);
-      for (int i = 1; i < 4; i++) {
-        assertThat(rounds("worker-" + i)).as("rounds of worker-" + i).isEqualTo(each);
-      }
+    RunHistory history = train(tiny("gossip"));
+    assertThat(history.result().summary().exchanges().held()).isZero();
+    // All workers finish the round that exhausts the budget, so their counts are equal.
+    int each = history.events(RunEvent.of("worker-0", "applied")).size();
+    assertThat(each).isBetween(20, 21);
+    for (int i = 1; i < 4; i++) {
+      assertThat(history.events(RunEvent.of("worker-" + i, "applied"))).hasSize(each);
     }
   }
 
@@ -208,7 +214,7 @@ final class PeerClusterTest {
             FailingModel.class.getName(),
             "model.options.name",
             "\"estafette-local-1\"")) {
-      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
+      Coordinator coordinator = Coordinator.start(plan(parts, 4, 0));
       RunResult ended;
       try (coordinator) {
         ended = end(coordinator);
@@ -223,7 +229,7 @@ final class PeerClusterTest {
   void shouldAttachAWorkerThatJoinsLaterWithoutStoppingTheOthers() throws Exception {
     try (RunParts parts =
             parts("strategy", "relay", "tokens", "100000000", "workers.timeout", "1s");
-        Coordinator coordinator = Coordinator.start(plan(parts, null, 3, 1))) {
+        Coordinator coordinator = Coordinator.start(plan(parts, 3, 1))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> rounds("worker-2") > 2);
       try (Node node =
           WorkerRole.start(
@@ -266,7 +272,7 @@ final class PeerClusterTest {
                 "star",
                 "topology.places",
                 "[hub]");
-        Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 0));
+        Coordinator coordinator = Coordinator.start(plan(parts, 1, 0));
         Node _ = join(coordinator, "pair", 2)) {
       awaitStar(coordinator, "worker-1", "worker-2", "worker-3");
       try (Node _ = join(coordinator, "hub", 1)) {
@@ -316,28 +322,10 @@ final class PeerClusterTest {
 
   @Test
   void shouldContinueFromTheMeanOfAResumedRun() throws Exception {
-    ServerState saved;
-    try (RunParts parts = parts("strategy", "relay")) {
-      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
-      try (coordinator) {
-        saved =
-            parts
-                .checkpoints(dir.resolve("checkpoints"), 3, "tiny")
-                .read(CheckpointStore.open(requireNonNull(end(coordinator).checkpoint())));
-      }
-    }
-    assertThat(saved.finished()).isTrue();
-    run++;
-    metrics.clear();
-    try (RunParts parts = parts("strategy", "relay", "tokens", "15360")) {
-      Coordinator coordinator = Coordinator.start(plan(parts, saved, 4, 0));
-      try (coordinator) {
-        assertThat(end(coordinator).finished()).isTrue();
-      }
-      assertThat(coordinator.now().tokens()).isBetween(15_360L, 16_640L);
-      // They start from the trained parameters, not from the seed.
-      assertThat(rounds().findFirst().orElseThrow().loss()).isLessThan(3.5);
-      assertThat(coordinator.port().leased()).as("leased vectors").isZero();
-    }
+    Path folder = train(tiny("relay").folder(dir.resolve("run"))).result().folder();
+    RunHistory resumed = train(TrainingConfig.resume(folder).set("tokens", 15_360));
+    assertThat(resumed.result().summary().tokens()).isBetween(15_360L, 16_640L);
+    // They start from the trained parameters, not from the seed.
+    assertThat(resumed.pushes().getFirst().loss()).isLessThan(3.5);
   }
 }

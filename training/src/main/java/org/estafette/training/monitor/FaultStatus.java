@@ -28,7 +28,8 @@ public record FaultStatus(
     String text,
     String detail,
     long met) {
-  static FaultStatus of(@Nullable FaultStatus before, Metric.FaultRecord r) {
+  /** The status after one more record of the fault; {@code before} is null at its first. */
+  public static FaultStatus of(@Nullable FaultStatus before, Metric.FaultRecord r) {
     boolean over = r.phase().equals("ended") || r.phase().equals("not-carried-out");
     if (before == null) {
       return new FaultStatus(

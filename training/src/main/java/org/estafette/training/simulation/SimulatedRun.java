@@ -44,6 +44,7 @@ import org.estafette.simulation.SimulationState;
 import org.estafette.simulation.Simulator;
 import org.estafette.simulation.StepTime;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.faultplan.FaultPlanReader;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.ExchangeSection;
 import org.estafette.training.config.section.SimulationSection;
@@ -76,6 +77,10 @@ public final class SimulatedRun implements AutoCloseable {
   private final RunParts parts;
   private final RunMonitor monitor;
   private final FaultPlan faults;
+
+  /** Whether faults are planned or may be injected, so that timeouts and checkpoints are needed. */
+  private final boolean faulty;
+
   private final VectorPool pool;
   private final Simulator<?> simulator;
   private final Validator validator;
@@ -113,6 +118,7 @@ public final class SimulatedRun implements AutoCloseable {
   private final double scale;
 
   private long nextValidation;
+  private boolean begun;
 
   /** Whether a worker has kept training while its push was in flight. */
   private final boolean ownMailbox;
@@ -144,6 +150,12 @@ public final class SimulatedRun implements AutoCloseable {
     this(parts, monitor, checkpoints, history, null, null);
   }
 
+  /** The same for a run into which faults may be {@linkplain #inject injected} at any time. */
+  public static SimulatedRun takingFaults(
+      RunParts parts, RunMonitor monitor, StateCheckpoints checkpoints, HistoryListener history) {
+    return new SimulatedRun(parts, monitor, checkpoints, history, null, null, true);
+  }
+
   /**
    * For tests.
    *
@@ -157,6 +169,17 @@ public final class SimulatedRun implements AutoCloseable {
       HistoryListener history,
       @Nullable ServerState resume,
       @Nullable Supplier<LocalTrainer> standIns) {
+    this(parts, monitor, checkpoints, history, resume, standIns, false);
+  }
+
+  private SimulatedRun(
+      RunParts parts,
+      RunMonitor monitor,
+      @Nullable StateCheckpoints checkpoints,
+      HistoryListener history,
+      @Nullable ServerState resume,
+      @Nullable Supplier<LocalTrainer> standIns,
+      boolean takesFaults) {
     this.resume = resume;
     this.standIns = standIns;
     this.config = parts.config();
@@ -175,10 +198,11 @@ public final class SimulatedRun implements AutoCloseable {
     this.parts = parts;
     this.monitor = monitor;
     this.faults = ConfiguredFaults.plan(config);
+    this.faulty = takesFaults || !faults.isEmpty();
     this.groups =
         Extensions.first(
                 SimulatedGroups.Provider.class,
-                other -> other.groups(parts.exchange().setup(), divided != null, !faults.isEmpty()))
+                other -> other.groups(parts.exchange().setup(), divided != null, faulty))
             .orElse(null);
     this.servers = groups == null ? 0 : groups.serverSlots();
     this.nodes = config.simulation().nodes();
@@ -241,9 +265,9 @@ public final class SimulatedRun implements AutoCloseable {
                     : groups.mainServer(RUN, parts.model().initialParameters()),
             ConfiguredMailbox.create(config),
             config.simulation().serverSeconds(),
-            faults.isEmpty()
-                ? Double.POSITIVE_INFINITY
-                : config.output().checkpoint().every().toNanos() / 1e9),
+            faulty
+                ? config.output().checkpoint().every().toNanos() / 1e9
+                : Double.POSITIVE_INFINITY),
         this::participant,
         pool::lease,
         withFigures((at, who, decision) -> {
@@ -364,8 +388,7 @@ public final class SimulatedRun implements AutoCloseable {
   private SimulatedWorkerParts<ServerWorker> worker(int slot, int incarnation) {
     // Without faults no message is lost, so no timeouts are needed, and the simulation has no timer
     // events.
-    double timeout =
-        faults.isEmpty() ? Double.POSITIVE_INFINITY : config.workers().timeout().toNanos() / 1e9;
+    double timeout = faulty ? config.workers().timeout().toNanos() / 1e9 : Double.POSITIVE_INFINITY;
     if (lines != null) {
       // As a real worker does, it waits for the tensors too, or copies would fill its line.
       timeout += 2.0 * Float.BYTES * parts.model().layout().length() / lines.toServerAndBack(slot);
@@ -487,6 +510,16 @@ public final class SimulatedRun implements AutoCloseable {
     }
   }
 
+  /**
+   * Plans a fault, or a bundled plan, in a run that is {@link #takingFaults}. Its times count from
+   * now.
+   *
+   * @throws ConfigException if the text is neither
+   */
+  public void inject(String request) {
+    simulator.inject(FaultPlanReader.request(request, now()));
+  }
+
   /** Lets a worker go for good. Without a server it hands in its work first; for tests. */
   void leave(int slot) {
     if (peers == null) {
@@ -502,12 +535,14 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /**
-   * Runs until the budget is used up or {@code stop} returns true.
+   * Runs until the budget is used up, {@code stop} returns true, or no event is left. A later call
+   * goes on from there.
    *
    * @param progress receives the virtual time regularly
    */
   public void run(BooleanSupplier stop, DoubleConsumer progress) {
-    if (validator.fineTunes()) {
+    if (validator.fineTunes() && !begun) {
+      begun = true;
       announce(false);
       monitor.awaitUntrained();
       monitor.untrained(simulator.now(), validator.validateUntrained(config, early -> {}));
@@ -644,7 +679,7 @@ public final class SimulatedRun implements AutoCloseable {
    * secret).
    */
   public boolean cannotResume() {
-    return !faults.isEmpty()
+    return faulty
         || !nodes.isEmpty()
         || lines != null
         || config.simulation().parameters() > 0
@@ -722,6 +757,11 @@ public final class SimulatedRun implements AutoCloseable {
       divided.close();
     }
     validator.close();
+  }
+
+  /** The number of vectors that have not been released. */
+  public long leased() {
+    return pool.outstanding();
   }
 
   /** Describes vectors that were not released, null if there are none; for tests. */
