@@ -150,7 +150,7 @@ final class StandbyNodeTest {
     await()
         .atMost(TIMEOUT)
         .until(() ->
-            metrics().stream().anyMatch(l -> l.contains("node 127.0.0.1:" + there + " is a member"))
+            metrics().stream().anyMatch(l -> l.contains("127.0.0.1:" + there + " is a member"))
                 && metrics().stream().anyMatch(l -> l.contains("is saved in"))
                 && pushes() > 2);
 

@@ -6,12 +6,18 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.cluster.Member;
+import akka.cluster.typed.Cluster;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.protocol.ServerMessage;
@@ -19,11 +25,13 @@ import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
+import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
 import org.estafette.fault.FaultTracker;
 import org.estafette.fault.Targets;
 import org.estafette.fault.VersionTriggers;
 import org.estafette.training.config.faultplan.FaultFormat;
+import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.run.PausableClock;
 import org.estafette.training.transport.TensorPort;
 
@@ -46,7 +54,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private final Consumer<ServerMessage> server;
   private final VersionTriggers triggers;
   private final FaultTracker tracker;
-  private final Map<PeerId, RegisteredWorker> workers = new TreeMap<>();
+  private final LiveTargets targets;
   private final Map<Long, Active> active = new TreeMap<>();
   private long timed;
   private long seed;
@@ -61,7 +69,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   sealed interface Message {}
 
   /** A worker is registered. */
-  record Joined(RegisteredWorker worker) implements Message {}
+  record Joined(RegisteredWorker worker, boolean refusesFaults) implements Message {}
 
   /** That incarnation of a worker is gone. */
   record Left(PeerId worker, int incarnation) implements Message {}
@@ -72,8 +80,8 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   /** A node has reported how often a fault took effect there. */
   record Reported(long id, long hits) implements Message {}
 
-  /** Adds faults to the plan. */
-  record Plan(FaultPlan plan) implements Message {}
+  /** Adds faults to the plan, unless one has an unknown name. */
+  record Plan(FaultPlan plan, CompletableFuture<Reply> reply) implements Message {}
 
   /** The run is ending. */
   record End() implements Message {}
@@ -114,6 +122,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     this.clock = clock;
     this.port = port;
     this.server = server;
+    this.targets = new LiveTargets(Cluster.get(context.getSystem()), run);
     this.triggers = new VersionTriggers(run.plan());
     this.tracker =
         new FaultTracker(
@@ -143,7 +152,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private Behavior<Message> handle(Message message) {
     switch (message) {
       case Joined m -> onJoined(m);
-      case Left m -> onLeft(m);
+      case Left m -> targets.left(m.worker(), m.incarnation());
       case Version m -> onVersion(m);
       case Reported m -> onReported(m);
       case Plan m -> onPlan(m);
@@ -156,7 +165,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
 
   private void onJoined(Joined m) {
     RegisteredWorker worker = m.worker();
-    workers.put(worker.id(), worker);
+    targets.joined(worker, m.refusesFaults());
     tracker.joined(now(), worker.id(), worker.incarnation());
     active.forEach((id, a) -> {
       if (concerns(a.fault(), worker.id()) && !(a.fault() instanceof Fault.Freeze)) {
@@ -166,23 +175,32 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     });
   }
 
-  private void onLeft(Left m) {
-    RegisteredWorker worker = workers.get(m.worker());
-    if (worker != null && worker.incarnation() == m.incarnation()) {
-      workers.remove(m.worker());
-    }
-  }
-
   private void onVersion(Version m) {
     triggers.reached(m.version()).forEach(this::dispatch);
     run.awaits(triggers.next());
   }
 
   private void onPlan(Plan m) {
+    Targets live = targets.now();
+    String unknown =
+        m.plan()
+            .all()
+            .flatMap(fault -> FaultKind.names(fault).stream())
+            .filter(name -> !targets.known(name) && !live.names().contains(name))
+            .findFirst()
+            .flatMap(live::obstacle)
+            .orElse(null);
+    if (unknown != null) {
+      m.reply().complete(new Reply.Invalid(unknown));
+      return;
+    }
     seed = m.plan().seed() == 0 ? seed : m.plan().seed();
     m.plan().faults().forEach(this::schedule);
     m.plan().versioned().forEach(triggers::add);
     run.awaits(triggers.next());
+    m.reply()
+        .complete(
+            new Reply.Done(m.plan().all().map(FaultKind::text).collect(Collectors.joining("; "))));
   }
 
   private void onDue(Due m) {
@@ -194,6 +212,26 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   }
 
   private void dispatch(Fault fault) {
+    Targets live = targets.now();
+    FaultKind.names(fault).stream()
+        .filter(name -> !canDoWithout(fault, name))
+        .flatMap(name -> live.obstacle(name).stream())
+        .findFirst()
+        .ifPresentOrElse(why -> refuse(fault, why), () -> carryOut(fault, live));
+  }
+
+  /**
+   * A worker that is starting gets lasting faults when it joins, and hosts outlive their worker.
+   */
+  private boolean canDoWithout(Fault fault, String name) {
+    return switch (fault) {
+      case Fault.Slow _, Fault.Poison _, Fault.Cut _, Fault.Partition _ -> targets.starting(name);
+      case Fault.OfPart f -> !run.hostsOf(f.who()).isEmpty();
+      default -> false;
+    };
+  }
+
+  private void carryOut(Fault fault, Targets live) {
     switch (fault) {
       case Fault.Kill k when k.who().isServer() -> killServer(k);
       case Fault.Kill k -> killWorker(k);
@@ -209,20 +247,72 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       case Fault.OfPart f -> strikePart(f);
       case Fault.Drawn d ->
           d.mix()
-              .draw(
-                  d.key(),
-                  new Targets(
-                      Stream.concat(Stream.of(PeerId.SERVER), workers.keySet().stream()).toList(),
-                      List.of(),
-                      Map.of()))
+              .draw(d.key(), live)
               .ifPresentOrElse(this::dispatch, () -> refuse(d, "no worker is in reach"));
-      case Fault.Isolate _, Fault.OfNodes _ -> refuse(fault, "nodes are no targets in a real run");
+      case Fault.Isolate f ->
+          targets
+              .nodeOf(f.who())
+              .ifPresentOrElse(
+                  node -> isolate(f, node),
+                  () -> refuse(f, "the node of " + f.who() + " has left"));
+      case Fault.OfNodes f -> strikeNodes(f);
       default -> begin(fault);
     }
   }
 
   private void refuse(Fault fault, String why) {
     tracker.refused(now(), fault, why);
+  }
+
+  private void strikeNodes(Fault.OfNodes f) {
+    Map<String, List<PeerId>> participants = new HashMap<>();
+    for (String name : f.names()) {
+      Optional<LiveTargets.Node> node = targets.nodeOf(name);
+      Optional<Member> standby = node.flatMap(LiveTargets.Node::standby);
+      if (standby.isPresent() && f.kind() == FaultKind.KILL) {
+        long id = tracker.began(now(), f);
+        StandbyFaults.send(getContext().getSystem(), standby.get(), new WorkerMessage.Kill(id, 0));
+        tracker.addEffects(id, 1);
+        tracker.ended(now(), id);
+        return;
+      }
+      List<PeerId> all =
+          PeerId.named(name)
+              .map(List::of)
+              .or(() -> node.map(LiveTargets.Node::participants))
+              .orElse(List.of());
+      if (all.isEmpty()) {
+        refuse(f, name + " has no workers");
+        return;
+      }
+      participants.put(name, all);
+    }
+    FaultFormat.aim(f, name -> participants.getOrDefault(name, List.of())).forEach(this::dispatch);
+  }
+
+  private void isolate(Fault.Isolate f, LiveTargets.Node node) {
+    if (node.serves() && FaultKind.named(f).stream().anyMatch(who -> !who.isServer())) {
+      refuse(
+          f,
+          f.who()
+              + " runs on the server's node (expected who = server, or a worker with a node of its"
+              + " own, as with --processes)");
+      return;
+    }
+    long id = tracker.began(now(), f);
+    Active a = new Active(f, System.nanoTime() + (long) (f.seconds() * 1e9));
+    if (node.serves()) {
+      run.activeFaults().begin(id, f, f.seconds(), seed);
+    } else {
+      // All of them are told, since one may be just ending.
+      node.workers().forEach(worker -> tell(worker, id, a));
+      node.hosts().forEach(host -> run.inject(host, id, f, f.seconds(), seed));
+      node.standby()
+          .ifPresent(m -> StandbyFaults.send(getContext().getSystem(), m, message(id, a)));
+    }
+    targets.isolated(node, a.untilNanos());
+    active.put(id, a);
+    timers.startSingleTimer(new Over(id), Duration.ofNanos((long) (f.seconds() * 1e9)));
   }
 
   private void killServer(Fault.Kill k) {
@@ -235,13 +325,9 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   }
 
   private void killWorker(Fault.Kill k) {
-    RegisteredWorker worker = workers.get(k.who());
-    if (worker == null) {
-      refuse(k, k.who() + " is not in the run at the moment");
-      return;
-    }
+    RegisteredWorker worker = Objects.requireNonNull(targets.worker(k.who()));
     long id = tracker.began(now(), k);
-    if (!run.processes().kill(worker.key(), k.downtime())) {
+    if (worker.guest() || !run.processes().kill(worker.key(), k.downtime())) {
       worker.actor().tell(new WorkerMessage.Kill(id, k.downtime()));
     }
   }
@@ -270,18 +356,16 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   }
 
   private void killDriver(Fault.KillDriver k) {
-    RegisteredWorker worker = workers.get(k.who());
-    if (worker != null && worker.endpoint().guest() != 0) {
+    RegisteredWorker worker = targets.worker(k.who());
+    if (worker != null && worker.guest()) {
       refuse(k, k.who() + " is a guest, which has no media driver");
-      return;
-    }
-    boolean own =
-        k.who().isServer() || worker != null && worker.endpoint().sharesMemoryWith(port.endpoint());
-    if (own) {
-      tracker.ended(now(), tracker.began(now(), k));
-      port.killDriver();
-    } else if (worker == null) {
-      refuse(k, k.who() + " is not in the run at the moment");
+    } else if (worker == null || worker.endpoint().sharesMemoryWith(port.endpoint())) {
+      if (run.ownsDriver()) {
+        tracker.ended(now(), tracker.began(now(), k));
+        port.killDriver();
+      } else {
+        refuse(k, "the media driver of " + k.who() + " runs in the process that starts the others");
+      }
     } else {
       long id = tracker.began(now(), k);
       tell(worker, id, new Active(k, System.nanoTime()));
@@ -296,7 +380,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     Active a = new Active(fault, System.nanoTime() + (long) (seconds * 1e9));
     active.put(id, a);
     run.activeFaults().begin(id, fault, seconds, seed);
-    workers.values().stream()
+    targets.workers().stream()
         .filter(w -> concerns(fault, w.id()))
         .forEach(worker -> tell(worker, id, a));
     tellHosts(id, a);
@@ -312,7 +396,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       case Fault.Freeze f -> f.who().equals(worker);
       case Fault.Slow f -> f.who().equals(worker);
       case Fault.Poison f -> f.who().equals(worker);
-      case Fault.FillDisk _, Fault.OfPart _ -> false;
+      case Fault.FillDisk _, Fault.OfPart _, Fault.Isolate _ -> false;
       default -> true;
     };
   }
@@ -332,12 +416,13 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
 
   private void tell(RegisteredWorker worker, long id, Active a) {
     if (a.fault() instanceof Fault.KillDriver || a.left() > 0) {
-      worker
-          .actor()
-          .tell(
-              new WorkerMessage.InjectFault(
-                  id, Math.max(0, a.left()), seed, FaultFormat.render(a.fault())));
+      worker.actor().tell(message(id, a));
     }
+  }
+
+  private WorkerMessage.InjectFault message(long id, Active a) {
+    return new WorkerMessage.InjectFault(
+        id, Math.max(0, a.left()), seed, FaultFormat.render(a.fault()));
   }
 
   private void onReported(Reported m) {
@@ -352,7 +437,10 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     Active a = active.remove(id);
     long here = run.activeFaults().met(id);
     boolean once =
-        a != null && (a.fault() instanceof Fault.Freeze || a.fault() instanceof Fault.OfPart);
+        a != null
+            && (a.fault() instanceof Fault.Freeze
+                || a.fault() instanceof Fault.OfPart
+                || a.fault() instanceof Fault.Isolate);
     tracker.addEffects(id, once ? 1 : here);
     tracker.ended(now(), id);
   }

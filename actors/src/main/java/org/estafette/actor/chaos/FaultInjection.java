@@ -6,21 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
+import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.server.FaultHooks;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
-import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.faultplan.FaultPlanReader;
@@ -43,6 +43,8 @@ public final class FaultInjection implements FaultHooks {
 
   private static final long MAX_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private final int ownWorkers;
+  private final boolean ownsDriver;
   private final FaultPlan plan;
   private final NodeFaults activeFaults = new NodeFaults("coordinator");
   private final CompletableFuture<ActorRef<FaultCoordinator.Message>> coordinator =
@@ -56,7 +58,11 @@ public final class FaultInjection implements FaultHooks {
   private @Nullable Hosts hosts;
   private Map<PeerId, List<HostInfo>> hostsOfWorkers = Map.of();
 
-  private FaultInjection(RunConfig config) {
+  private Supplier<Set<String>> guests = Set::of;
+
+  private FaultInjection(RunConfig config, boolean ownsDriver) {
+    this.ownWorkers = config.workers().count();
+    this.ownsDriver = ownsDriver;
 
     this.plan = ConfiguredFaults.plan(config);
   }
@@ -64,10 +70,11 @@ public final class FaultInjection implements FaultHooks {
   /**
    * Null if the run allows no faults.
    *
+   * @param ownsDriver whether the media driver runs in this process
    * @throws ConfigException if the plan cannot be read
    */
-  public static @Nullable FaultInjection of(RunConfig config) {
-    return config.faults().enabled() ? new FaultInjection(config) : null;
+  public static @Nullable FaultInjection of(RunConfig config, boolean ownsDriver) {
+    return config.faults().enabled() ? new FaultInjection(config, ownsDriver) : null;
   }
 
   public NodeFaults activeFaults() {
@@ -88,10 +95,27 @@ public final class FaultInjection implements FaultHooks {
     serverMayCrash = true;
   }
 
-  /** Lets faults reach the hosts of a divided model. Must come before {@link #begin}. */
-  public void reach(Hosts all, Map<PeerId, List<HostInfo>> ofWorkers) {
+  /**
+   * Lets faults reach the hosts of a divided model, and guests by name. Must come before {@link
+   * #begin}.
+   */
+  public void reach(
+      Hosts all, Map<PeerId, List<HostInfo>> ofWorkers, Supplier<Set<String>> guestNames) {
+    guests = guestNames;
     hosts = all;
     hostsOfWorkers = ofWorkers;
+  }
+
+  int ownWorkers() {
+    return ownWorkers;
+  }
+
+  boolean ownsDriver() {
+    return ownsDriver;
+  }
+
+  Set<String> guests() {
+    return guests.get();
   }
 
   List<HostInfo> hosts() {
@@ -166,8 +190,8 @@ public final class FaultInjection implements FaultHooks {
   }
 
   @Override
-  public void joined(RegisteredWorker worker) {
-    tell(new FaultCoordinator.Joined(worker));
+  public void joined(RegisteredWorker worker, NodeFacts facts) {
+    tell(new FaultCoordinator.Joined(worker, facts.refusesFaults()));
   }
 
   @Override
@@ -207,15 +231,11 @@ public final class FaultInjection implements FaultHooks {
   }
 
   /** Injects one fault, or a bundled plan, on request. */
-  public CompletionStage<Reply> inject(String text, double now) {
-    FaultPlan requested;
+  public void inject(String text, double now, CompletableFuture<Reply> reply) {
     try {
-      requested = FaultPlanReader.request(text, now);
+      tell(new FaultCoordinator.Plan(FaultPlanReader.request(text, now), reply));
     } catch (ConfigException e) {
-      return CompletableFuture.completedFuture(new Reply.Invalid(String.valueOf(e.getMessage())));
+      reply.complete(new Reply.Invalid(String.valueOf(e.getMessage())));
     }
-    tell(new FaultCoordinator.Plan(requested));
-    return CompletableFuture.completedFuture(
-        new Reply.Done(requested.all().map(FaultKind::text).collect(Collectors.joining("; "))));
   }
 }

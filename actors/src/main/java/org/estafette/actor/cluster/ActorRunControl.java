@@ -94,11 +94,11 @@ final class ActorRunControl implements RunControl {
               "estafette.faults.enabled = false (expected true to inject faults); start the run"
                   + " with --set faults.enabled=true"));
     }
-    if (result.isDone()) {
-      CompletableFuture<Reply> reply = new CompletableFuture<>();
-      failAtEnd(reply);
-      return reply;
+    CompletableFuture<Reply> reply = new CompletableFuture<>();
+    failAtEnd(reply);
+    if (!reply.isDone()) {
+      f.inject(fault, clock.getAsDouble(), reply);
     }
-    return f.inject(fault, clock.getAsDouble());
+    return reply;
   }
 }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.estafette.actor.discovery.PortInUseException;
@@ -23,6 +24,7 @@ import org.estafette.actor.https.Services;
 import org.estafette.training.invitation.Invitations;
 import org.estafette.training.invitation.MachineAddresses;
 import org.estafette.training.record.LongWait;
+import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +74,13 @@ final class GatewayPorts {
     Gateway guests = gateway();
     Map<String, Services.Call> calls = new HashMap<>(own);
     calls.put(Gateway.DESCRIBE, new ProtocolCheck(guests, admitted, run::note));
+    calls.replaceAll((_, call) ->
+        (caller, request) -> {
+          if (run.tensors().isolated()) {
+            throw new IOException("an injected fault isolates the coordinator");
+          }
+          return call.answer(caller, request);
+        });
     Services services = new Services(calls, run.files(), guests::accept);
     HttpsPort opened =
         HttpsPort.start(run.system(), host, number, admitted, PortLimits.DEFAULT, services);
@@ -118,6 +127,7 @@ final class GatewayPorts {
             STANDBY_INTERVAL,
             () -> guests.standbys(standbys(run.system())),
             run.system().executionContext());
+    guests.onReachability(text -> run.log().event(Metric.RunKind.MEMBER, text));
     gateway = guests;
     return guests;
   }
@@ -199,9 +209,9 @@ final class GatewayPorts {
         run::note);
   }
 
-  /** Guests that are connected. */
-  synchronized int guests() {
-    return gateway == null ? 0 : gateway.guests();
+  /** The names of the guests that are connected. */
+  synchronized Set<String> guests() {
+    return gateway == null ? Set.of() : gateway.invitations().keySet();
   }
 
   synchronized void close() {

@@ -8,6 +8,7 @@ import akka.actor.typed.receptionist.Receptionist;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.host.Hosts;
@@ -109,9 +110,14 @@ final class GatewayRole extends Role {
     return invited.thenCompose(InvitedNodesPort::bound);
   }
 
+  /** The names of the guests that are connected. */
+  synchronized Set<String> guestNames() {
+    return ports == null ? Set.of() : ports.guests();
+  }
+
   /** Guests that are connected. */
-  synchronized int guests() {
-    return ports == null ? 0 : ports.guests();
+  int guests() {
+    return guestNames().size();
   }
 
   @Override

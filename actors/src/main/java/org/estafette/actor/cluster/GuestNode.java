@@ -123,7 +123,7 @@ final class GuestNode implements JoinedNode {
       NodeResources open =
           NodeResources.withPort(
               run.run(),
-              plan.offer().key(),
+              plan,
               work,
               (name, faults) ->
                   new TensorPort(

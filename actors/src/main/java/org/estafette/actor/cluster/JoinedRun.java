@@ -16,6 +16,7 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.fault.NodeFaults;
 import org.estafette.training.files.FileSource;
 import org.estafette.training.files.NodeFiles;
 import org.estafette.training.run.RunParts;
@@ -36,6 +37,9 @@ public final class JoinedRun implements AutoCloseable {
   private volatile @Nullable Long lostAt;
 
   private @Nullable RunParts kept;
+
+  /** Those of the newest attempt, whose isolation outlasts it. */
+  private volatile @Nullable NodeFaults faults;
 
   /** That of the newest attempt, since parts that are kept outlive the connection of theirs. */
   private volatile @Nullable FileSource source;
@@ -149,6 +153,16 @@ public final class JoinedRun implements AutoCloseable {
   /** Completed when an operator has told the node to leave, or has downed it. */
   CompletableFuture<Dismissal> dismissal() {
     return dismissal;
+  }
+
+  void faults(@Nullable NodeFaults ofAttempt) {
+    faults = ofAttempt;
+  }
+
+  /** Whether an injected fault still cuts this node off. */
+  boolean isolated() {
+    NodeFaults last = faults;
+    return last != null && last.isolated();
   }
 
   /** Whether the node has found a run. */

@@ -23,6 +23,7 @@ public final class LocalFacts {
     NodeFacts facts =
         new NodeFacts(
             hostName(), hardware(parts.engine().gpus(parts.threads().workers())), route, ownData);
+    facts = parts.config().faults().enabled() ? facts : facts.refusingFaults();
     return parts.engine().divides() ? facts.dividingSteps() : facts;
   }
 

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.estafette.actor.chaos.RemotingCut;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.protocol.ProtocolVersion;
@@ -86,6 +87,10 @@ public final class NodeActorSystem {
     }
     cluster.bindPort().ifPresent(p -> own.put("akka.remote.artery.bind.port", p));
     own.put("akka.cluster.roles", roles);
+    // A node that joins learns only afterwards whether its run allows faults.
+    if (config.faults().enabled() || roles.stream().anyMatch(WorkerRole::isKey)) {
+      own.put(RemotingCut.SWITCH, true);
+    }
     own.put("akka.cluster.app-version", ProtocolVersion.RELEASE);
     Config akka =
         config.source().hasPath("akka")

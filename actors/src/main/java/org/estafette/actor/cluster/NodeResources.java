@@ -3,6 +3,7 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.ActorSystem;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.estafette.actor.chaos.RemotingCut;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -34,16 +35,20 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
     NodeWork work = JoinedParts.work(run, plan, files, !run.server().onThisMachine());
     return withPort(
         run.run(),
-        plan.offer().key(),
+        plan,
         work,
-        (name, faults) ->
-            new TensorPort(
-                route.channel(run, plan.overrides(), name),
-                own.network().channel().advertise(),
-                faults,
-                work.payloads(),
-                work.portPlan(),
-                why -> lost.accept("the tensor channel ended: " + why)));
+        (name, faults) -> {
+          if (faults != null) {
+            RemotingCut.prepare(system, faults);
+          }
+          return new TensorPort(
+              route.channel(run, plan.overrides(), name),
+              own.network().channel().advertise(),
+              faults,
+              work.payloads(),
+              work.portPlan(),
+              why -> lost.accept("the tensor channel ended: " + why));
+        });
   }
 
   /**
@@ -53,13 +58,16 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
    */
   static NodeResources withPort(
       long run,
-      String key,
+      WorkerRole.Plan plan,
       NodeWork work,
       BiFunction<String, @Nullable NodeFaults, TensorPort> ports) {
     try {
+      String key = plan.offer().key();
       String name = "node-" + key;
       RunConfig config = work.config();
-      TensorPort port = ports.apply(name, config.faults().enabled() ? new NodeFaults(name) : null);
+      NodeFaults faults = config.faults().enabled() ? new NodeFaults(name) : null;
+      plan.joined().faults(faults);
+      TensorPort port = ports.apply(name, faults);
       try {
         port.history().begin(config, run, key, null);
       } catch (RuntimeException e) {

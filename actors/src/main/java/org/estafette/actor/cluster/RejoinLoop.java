@@ -137,6 +137,9 @@ public final class RejoinLoop implements AutoCloseable {
         }
         boolean wasLost = joined.lostFor().isPresent();
         if (!triesAgain(last, wasLost)) {
+          if (once && last.failure() != null) {
+            awaitHealing(); // The next process would know nothing of it.
+          }
           end(last);
           return;
         }
@@ -167,6 +170,7 @@ public final class RejoinLoop implements AutoCloseable {
           Duration pause = pauses.next(last.lostContact() ? took : Backoff.LONGEST);
           leaveRequested.await(pause.toMillis(), TimeUnit.MILLISECONDS);
         }
+        awaitHealing();
         awaitCluster();
         if (left()) {
           return;
@@ -280,6 +284,13 @@ public final class RejoinLoop implements AutoCloseable {
               + "; this node could not rejoin within "
               + limit()
               + " (cluster.rejoin-within)");
+    }
+  }
+
+  /** Waits for the end of an injected isolation. */
+  private void awaitHealing() throws InterruptedException {
+    while (plan.joined().isolated() && !left() && !overdue()) {
+      leaveRequested.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.estafette.actor.chaos.FaultInjection;
+import org.estafette.actor.chaos.RemotingCut;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.host.HostInfo;
@@ -107,7 +108,7 @@ final class ServerRole extends Role {
     ConfiguredMailbox.check(config); // Akka would only log an error in a user's class.
     Management.check(config.network().management(), config.network().security());
     this.files = ServedFiles.of(parts, folder());
-    this.faults = FaultInjection.of(config);
+    this.faults = FaultInjection.of(config, driver == null);
     ChannelConfig.Builder channel =
         ChannelSettings.driver(config, run, name)
             .termLength(ChannelTerm.termFor(config, parts.exchange().payloads().plainBytes()));
@@ -143,6 +144,9 @@ final class ServerRole extends Role {
   @Override
   void spawn(ActorContext<Runnable> guardian) {
     FileActor.spawn(guardian, files);
+    if (faults != null) {
+      RemotingCut.prepare(guardian.getSystem(), faults.activeFaults());
+    }
   }
 
   /** Starts the run's clock and live status. */
@@ -167,7 +171,8 @@ final class ServerRole extends Role {
     Runnable renew =
         () -> {
           try {
-            checkpoints.renewClaim();
+            // A machine that is cut off cannot leave its heartbeats in a shared folder either.
+            checkpoints.renewClaim(!port.isolated());
           } catch (ServerGenerations.SupersededException e) {
             result.completeExceptionally(e);
           } catch (IOException e) {
@@ -240,7 +245,7 @@ final class ServerRole extends Role {
             why -> tell(new ServerMessage.StopRun(new RunEnd.Other(why))));
     Extensions.all(NodeExtension.class).forEach(extension -> extension.serve(serving));
     if (faults != null) {
-      faults.reach(hosts, hostsOfWorkers);
+      faults.reach(hosts, hostsOfWorkers, gateway::guestNames);
       long lastFault = hosted.live().faults().stream().mapToLong(FaultStatus::id).max().orElse(0);
       faults.begin(guardian, hosted.clock(), position, port, lastFault + 1);
     }

@@ -11,12 +11,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.estafette.actor.chaos.StandbyFaults;
 import org.estafette.actor.control.Dismissal;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
@@ -33,6 +38,7 @@ import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.RunView;
+import org.estafette.training.record.Metric;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +56,7 @@ public final class StandbyRole extends Role {
   private final Plan plan;
   private final ServerRole server;
   private final HeartbeatFile heartbeat;
+  private final CountDownLatch stopping = new CountDownLatch(1);
   private final CompletableFuture<TakenOver> takenOver = new CompletableFuture<>();
 
   /**
@@ -141,7 +148,12 @@ public final class StandbyRole extends Role {
 
   @Override
   List<String> clusterRoles() {
-    return Stream.concat(plan.roles().stream(), Stream.of(Dismissal.ROLE)).toList();
+    List<String> roles = new ArrayList<>(plan.roles());
+    roles.add(Dismissal.ROLE);
+    if (server.faults != null) {
+      roles.add(StandbyFaults.ROLE);
+    }
+    return roles;
   }
 
   @Override
@@ -162,6 +174,9 @@ public final class StandbyRole extends Role {
             endStandby(new RunEnd.Other("this standby was told to leave"));
           }
         });
+    if (server.faults != null) {
+      StandbyFaults.listen(guardian, server.faults);
+    }
     server.startSingleton(
         guardian.getSystem(),
         Behaviors.setup(c -> takeOver(c.getSystem(), guardian)),
@@ -199,6 +214,10 @@ public final class StandbyRole extends Role {
       TakeoverState from = plan.successor().succeed(generation);
       ServerRole.Hosted hosted =
           server.open(from.monitor(), from.origin(), plan.parts().config().workers().count());
+      if (generation > 1) {
+        new EventLog(hosted.monitor(), hosted.live(), hosted.clock())
+            .event(Metric.RunKind.MEMBER, "the server of epoch " + generation + " has taken over");
+      }
       guardian.getSelf().tell(() -> startServices(guardian, hosted, from.position()));
       takenOver.complete(
           new TakenOver(generation, from.monitor(), hosted.live(), hosted.control()));
@@ -244,10 +263,28 @@ public final class StandbyRole extends Role {
   /** Stops the run if its server is here; otherwise leaves the cluster. */
   @Override
   void stop(RunEnd end) {
+    stopping.countDown();
     if (takenOver.isDone()) {
       server.tell(new ServerMessage.StopRun(end));
     } else {
       endStandby(end);
+    }
+  }
+
+  /**
+   * A node that has lost its place in an injected isolation must not stand by again before it
+   * heals.
+   */
+  @Override
+  void release() {
+    try {
+      while (server.result.isCompletedExceptionally()
+          && server.port.isolated()
+          && stopping.getCount() > 0) {
+        stopping.await(100, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.estafette.actor.control.Dismissal;
+import org.estafette.actor.control.NodeNames;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.JoinException;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkerRole extends Role {
   static final String CLUSTER_ROLE = "worker";
-  private static final String KEY_ROLE = "key-";
 
   private final Plan plan;
   private final RunConfig own;
@@ -218,11 +218,11 @@ public final class WorkerRole extends Role {
 
   /** The Akka role that identifies the node with this key. */
   static String clusterRole(String key) {
-    return KEY_ROLE + key;
+    return NodeNames.KEY_ROLE + key;
   }
 
   static boolean isKey(String clusterRole) {
-    return clusterRole.startsWith(KEY_ROLE);
+    return clusterRole.startsWith(NodeNames.KEY_ROLE);
   }
 
   @Override

@@ -73,6 +73,7 @@ public final class Gateway implements AutoCloseable {
   private final CompletableFuture<ActorRef<ServerMessage>> server;
   private volatile List<String> standbys = List.of();
   private volatile boolean closed;
+  private volatile Consumer<String> reachability = _ -> {};
 
   /**
    * Makes a gateway without guests.
@@ -99,6 +100,11 @@ public final class Gateway implements AutoCloseable {
     this.tick = tick;
   }
 
+  /** Sets who is told when a guest falls silent, and what becomes of it. */
+  public void onReachability(Consumer<String> listener) {
+    reachability = listener;
+  }
+
   /** Answers {@link #DESCRIBE}. */
   public byte[] describe() {
     return ControlCodec.toCbor(run);
@@ -115,7 +121,7 @@ public final class Gateway implements AutoCloseable {
         .name("estafette-gateway")
         .start(() -> {
           try {
-            greet(caller, socket);
+            greet(caller, new IsolatedSocket(socket, port::isolated));
           } catch (IOException | ExecutionException | TimeoutException | InterruptedException e) {
             LOG.debug("a socket from {} made no link: {}", caller.address(), e.toString());
             socket.close();
@@ -307,6 +313,11 @@ public final class Gateway implements AutoCloseable {
 
     private static String standInName(String key) {
       return "guest-" + STAND_INS.incrementAndGet() + "-" + key;
+    }
+
+    @Override
+    public void reachability(String text) {
+      reachability.accept(text);
     }
 
     @Override

@@ -207,9 +207,21 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     }
   }
 
+  private boolean isolated() {
+    TensorPort own = port;
+    return own != null && own.isolated();
+  }
+
+  private RunDescription describeAgain() throws IOException {
+    if (isolated()) {
+      throw new IOException("an injected fault isolates this node");
+    }
+    return describe(dialer);
+  }
+
   private boolean answers() {
     try {
-      describe(dialer);
+      describeAgain();
       return true;
     } catch (IOException e) {
       return e instanceof NotAdmittedException;
@@ -235,7 +247,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
       long began = System.nanoTime();
       try {
         if (!lost.isEmpty() || !waited.isZero()) {
-          checkRun(describe(dialer));
+          checkRun(describeAgain());
         }
         return connect();
       } catch (NotAdmittedException e) {
@@ -283,7 +295,13 @@ public final class GuestLink implements Tunnel, AutoCloseable {
         case LinkMessage.Refused m -> throw check(m);
         default -> throw new ProtocolException("the gateway did not answer the greeting");
       }
-      return new RunProxy(system, "link-" + ++links, new Owner(), control, bulk, plan.tick());
+      return new RunProxy(
+          system,
+          "link-" + ++links,
+          new Owner(),
+          new IsolatedSocket(control, this::isolated),
+          new IsolatedSocket(bulk, this::isolated),
+          plan.tick());
     } catch (IOException | RuntimeException e) {
       control.close();
       if (bulk != null) {

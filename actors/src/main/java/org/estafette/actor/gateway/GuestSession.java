@@ -32,6 +32,9 @@ final class GuestSession implements SocketLink.Side {
 
   private static final int FRAMES_PER_WORKER = 16;
 
+  /** After about this many silent ticks, a member would be unreachable too. */
+  private static final int UNREACHABLE_TICKS = 4;
+
   private final Host host;
   private final String node;
   private final long instance;
@@ -47,6 +50,7 @@ final class GuestSession implements SocketLink.Side {
 
   private long peersGeneration = -1;
   private boolean over;
+  private boolean unreachable;
   private boolean failureReported;
 
   /** What a session needs from its gateway. */
@@ -63,6 +67,9 @@ final class GuestSession implements SocketLink.Side {
 
     /** Starts an actor that stands in for the host with that key. */
     ActorRef<Object> spawn(Behavior<Object> behavior, String key);
+
+    /** A guest has fallen silent, or is no longer so. */
+    void reachability(String text);
 
     /** Whether that invitation still holds. */
     boolean valid(String invitation);
@@ -165,8 +172,17 @@ final class GuestSession implements SocketLink.Side {
   @Override
   public void tick() {
     OldGarbage.collectIfLarge();
+    reviewSilence();
     if (!host.valid(invitation)) {
       refuse(revoked(invitation), true);
+    }
+  }
+
+  private synchronized void reviewSilence() {
+    boolean silent = link.silentTicks() > UNREACHABLE_TICKS;
+    if (!over && silent != unreachable) {
+      unreachable = silent;
+      host.reachability("node " + node + (silent ? " cannot be reached" : " can be reached again"));
     }
   }
 
@@ -318,6 +334,9 @@ final class GuestSession implements SocketLink.Side {
   // The end.
 
   private synchronized void ended(String why) {
+    if (unreachable && !over) {
+      host.reachability("node " + node + " was removed as unreachable");
+    }
     over = true;
     for (StandIn standIn : standIns.values()) {
       Sender as = standIn.registered();

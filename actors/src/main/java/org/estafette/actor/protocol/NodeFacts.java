@@ -14,6 +14,7 @@ import org.estafette.training.record.PlainText;
  * @param validates whether the worker answers {@link WorkerMessage.ForScorer}
  * @param dividesSteps whether it trains on any samples that an order names, and not only on whole
  *     steps
+ * @param refusesFaults whether its node ignores injected faults
  * @param process a random number that all nodes of one process share, and that only the run learns;
  *     0 for none
  */
@@ -24,13 +25,14 @@ public record NodeFacts(
     boolean ownData,
     boolean validates,
     boolean dividesSteps,
+    boolean refusesFaults,
     long process) {
 
   private static final long THIS_PROCESS = new SecureRandom().nextLong() | 1;
 
   /** Of somebody in this process who does not validate, and takes only whole steps. */
   public NodeFacts(String host, String hardware, String route, boolean ownData) {
-    this(host, hardware, route, ownData, false, false, THIS_PROCESS);
+    this(host, hardware, route, ownData, false, false, false, THIS_PROCESS);
   }
 
   public NodeFacts {
@@ -42,17 +44,30 @@ public record NodeFacts(
   /** These facts with a remark after the route, such as the worker's subserver. */
   public NodeFacts noting(String remark) {
     return new NodeFacts(
-        host, hardware, route + ", " + remark, ownData, validates, dividesSteps, process);
+        host,
+        hardware,
+        route + ", " + remark,
+        ownData,
+        validates,
+        dividesSteps,
+        refusesFaults,
+        process);
   }
 
   /** These facts for a worker that can take parts of steps. */
   public NodeFacts dividingSteps() {
-    return new NodeFacts(host, hardware, route, ownData, validates, true, process);
+    return new NodeFacts(host, hardware, route, ownData, validates, true, refusesFaults, process);
   }
 
   /** These facts for the worker that validates if the coordinator cannot. */
   public NodeFacts validating() {
-    return new NodeFacts(host, hardware, route, ownData, true, dividesSteps, process);
+    return new NodeFacts(
+        host, hardware, route, ownData, true, dividesSteps, refusesFaults, process);
+  }
+
+  /** These facts for a node that ignores injected faults. */
+  public NodeFacts refusingFaults() {
+    return new NodeFacts(host, hardware, route, ownData, validates, dividesSteps, true, process);
   }
 
   /** Whether both come from one process, as when a member has become a guest. */

@@ -2,6 +2,7 @@ package org.estafette.actor.server;
 
 import java.util.function.Consumer;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.PeerId;
 
@@ -14,7 +15,7 @@ public interface FaultHooks {
   default void serving(Consumer<ServerMessage> me) {}
 
   /** A worker is registered. */
-  default void joined(RegisteredWorker worker) {}
+  default void joined(RegisteredWorker worker, NodeFacts facts) {}
 
   /** That incarnation of the worker is gone. */
   default void left(PeerId worker, int incarnation) {}

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.estafette.actor.control.EventLog;
+import org.estafette.actor.control.NodeNames;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
@@ -36,9 +37,6 @@ final class MemberMonitor {
   private static final int MAX_NODES_FOR_QUICK = 10;
 
   private static final int REMEMBERED = 1024;
-
-  /** How the role begins that holds the key of a node with workers. */
-  private static final String KEY_ROLE = "key-";
 
   private final boolean quick;
   private final Predicate<Address> hadHost;
@@ -136,6 +134,12 @@ final class MemberMonitor {
       return;
     }
     String node = text(m.node());
+    String named =
+        "node "
+            + NodeNames.of(m.member())
+                .map(name -> PlainText.line(name, PlainText.NAME) + " at ")
+                .orElse("")
+            + node;
     switch (m.event()) {
       case UP -> {
         // A new process may be reusing the address.
@@ -143,19 +147,19 @@ final class MemberMonitor {
         downed.remove(m.node());
         unreachable.remove(m.node());
         others.add(m.node());
-        log.event(Metric.RunKind.MEMBER, "node " + node + " is a member");
+        log.event(Metric.RunKind.MEMBER, named + " is a member");
         publishWarning();
       }
       case LEAVING -> leaving.add(m.node());
       case UNREACHABLE -> {
         unreachable.add(m.node());
         log.live().reachable(node, false);
-        log.event(Metric.RunKind.MEMBER, "node " + node + " cannot be reached");
+        log.event(Metric.RunKind.MEMBER, named + " cannot be reached");
       }
       case REACHABLE -> {
         unreachable.remove(m.node());
         log.live().reachable(node, true);
-        log.event(Metric.RunKind.MEMBER, "node " + node + " can be reached again");
+        log.event(Metric.RunKind.MEMBER, named + " can be reached again");
       }
       case REMOVED -> {
         others.remove(m.node());
@@ -165,7 +169,7 @@ final class MemberMonitor {
             leaving.contains(m.node())
                 ? "has left"
                 : downed.contains(m.node()) ? "was downed" : "was removed as unreachable";
-        log.event(Metric.RunKind.MEMBER, "node " + node + " " + how);
+        log.event(Metric.RunKind.MEMBER, named + " " + how);
         if (!working.remove(m.node()) && !hadHost.test(m.node())) {
           goneWithoutWorker(m.member(), node);
         }
@@ -181,7 +185,8 @@ final class MemberMonitor {
   /** A node that is killed cannot say why it failed. */
   private void goneWithoutWorker(Member member, String node) {
     for (String role : member.getRoles()) {
-      String key = role.startsWith(KEY_ROLE) ? role.substring(KEY_ROLE.length()) : "";
+      String key =
+          role.startsWith(NodeNames.KEY_ROLE) ? role.substring(NodeNames.KEY_ROLE.length()) : "";
       if (!key.isEmpty() && !failed.remove(key) && !RegisteredWorker.startedByRun(key)) {
         String how = leaving.contains(member.address()) ? "it left" : "it became unreachable";
         notJoined(

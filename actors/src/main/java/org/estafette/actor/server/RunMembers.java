@@ -105,7 +105,7 @@ final class RunMembers {
     }
     context.unwatch(m.worker()); // It may have waited as an earlier incarnation.
     context.watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
-    setup.faults().joined(worker);
+    setup.faults().joined(worker, m.facts());
     String key = PlainText.line(worker.key(), PlainText.REASON);
     setup
         .log()

@@ -186,7 +186,7 @@ final class PlayedRun implements AutoCloseable {
      */
     Worker(String key, boolean guest, long process) {
       this.key = key;
-      this.facts = new NodeFacts(key, "", "", false, false, false, process);
+      this.facts = new NodeFacts(key, "", "", false, false, false, false, process);
       this.actor =
           system.systemActorOf(
               Behaviors.receiveMessage(message -> {

@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  estafette fault                                   past and active faults",
       "  estafette fault kind=kill who=worker-0 downtime=2",
+      "  estafette fault kind=isolate who=n1 seconds=30    a node, by its --key",
       "  estafette fault kind=lose probability=0.1 seconds=10",
       "  estafette fault plan=lossy                        one of conf/faults",
     })

@@ -250,7 +250,12 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
                 + " cluster)");
       }
       return StandbyLoop.run(
-          standby, invitation == null ? where : null, host, port, target.withoutInvitation(given));
+          standby,
+          key != null ? key : defaultName(),
+          invitation == null ? where : null,
+          host,
+          port,
+          target.withoutInvitation(given));
     }
     Settings overrides =
         target

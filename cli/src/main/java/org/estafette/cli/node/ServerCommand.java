@@ -3,6 +3,7 @@ package org.estafette.cli.node;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.estafette.actor.control.NodeNames;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.InterruptHandler;
 import org.estafette.training.config.setting.Settings;
@@ -83,7 +84,7 @@ public final class ServerCommand implements Callable<Integer> {
             join,
             0,
             driver,
-            List.of(role),
+            List.of(role, NodeNames.STANDBY_ROLE + role),
             own,
             resumeWith,
             repeated,

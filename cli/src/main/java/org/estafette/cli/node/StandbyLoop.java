@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.cluster.Node;
+import org.estafette.actor.control.NodeNames;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LocalAddress;
@@ -39,6 +40,7 @@ final class StandbyLoop {
 
   private final Path run;
   private final RunFolder folder;
+  private final String name;
   private final String join;
   private final int port;
   private final Settings overrides;
@@ -46,7 +48,9 @@ final class StandbyLoop {
   private final Duration dead;
   private final AtomicBoolean stopRequested = new AtomicBoolean();
 
-  private StandbyLoop(Path run, RunFolder folder, String join, int port, Settings overrides) {
+  private StandbyLoop(
+      Path run, RunFolder folder, String name, String join, int port, Settings overrides) {
+    this.name = name;
     this.run = run;
     this.folder = folder;
     this.join = join;
@@ -67,7 +71,8 @@ final class StandbyLoop {
    * @param given the cluster's address; null for that of the server which the folder names
    * @return the exit status
    */
-  static int run(Path run, @Nullable String given, String host, int port, Settings settings)
+  static int run(
+      Path run, String name, @Nullable String given, String host, int port, Settings settings)
       throws Exception {
     RunFolder folder;
     try {
@@ -101,7 +106,7 @@ final class StandbyLoop {
                     .withDerived("rewards.functions", List.of(), own)
                     .withDerived("evaluation.reward", "", own));
     System.out.println("  standing by for the run in " + run + " at " + join);
-    return new StandbyLoop(run, folder, join, port, overrides).standBy();
+    return new StandbyLoop(run, folder, name, join, port, overrides).standBy();
   }
 
   private int standBy() throws Exception {
@@ -114,7 +119,7 @@ final class StandbyLoop {
               where,
               port,
               null,
-              List.of("standby"),
+              List.of("standby", NodeNames.STANDBY_ROLE + name),
               overrides,
               null,
               null,

@@ -21,6 +21,8 @@ public final class NodeFaults {
   private final Map<Long, Long> expiredCounts = new HashMap<>();
   private final Map<PeerId, Double> frozen = new HashMap<>();
   private @Nullable ActiveFaults activeFaults;
+  private volatile double isolatedUntil = Double.NEGATIVE_INFINITY;
+  private volatile Runnable onIsolation = () -> {};
 
   /**
    * No faults are active at first.
@@ -52,11 +54,27 @@ public final class NodeFaults {
       frozen.merge(f.who(), now + left, Math::max);
       return true;
     }
+    if (fault instanceof Fault.Isolate) {
+      // Unlike the time that is left, the fault's duration has been checked against its limit.
+      isolatedUntil = now + Math.min(left, fault.seconds());
+      onIsolation.run();
+      return true;
+    }
     if (activeFaults == null) {
       activeFaults = new ActiveFaults(CounterRandom.key(seed, node));
     }
     activeFaults.begin(now - (fault.seconds() - left), id, fault);
     return true;
+  }
+
+  /** Sets what cuts the node's other connections when an isolation begins; it must not block. */
+  public void onIsolation(Runnable cut) {
+    onIsolation = cut;
+  }
+
+  /** Whether this node is cut off from all others. */
+  public boolean isolated() {
+    return now() < isolatedUntil;
   }
 
   /** Decides what happens to the next message between these participants. */

@@ -394,7 +394,7 @@ public sealed interface Metric {
     CHANGED,
     /** The run is stopping and accepts no more updates. */
     STOPPING,
-    /** A node joined, left or became unreachable. */
+    /** A node joined, left or became unreachable, or a server took over. */
     MEMBER,
     /** Any other event. */
     NOTE;

@@ -326,13 +326,16 @@ public final class StateCheckpoints {
   /**
    * Shows that the server with this object's latest claim is alive.
    *
+   * @param beat false to only check the claim
    * @throws ServerGenerations.SupersededException if another server has taken over
    */
-  public void renewClaim() throws IOException {
+  public void renewClaim(boolean beat) throws IOException {
     synchronized (claiming) {
       ServerGenerations.Claim claim = Objects.requireNonNull(held, "the first claim").claim();
       claim.check();
-      claim.alive();
+      if (beat) {
+        claim.alive();
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package org.estafette.training.transport;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -22,6 +23,7 @@ import org.estafette.memory.SizedPools;
 import org.estafette.memory.VectorPool;
 import org.estafette.memory.WatchedLease;
 import org.estafette.training.exchange.PortPlan;
+import org.estafette.training.fault.NodeFaults;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,10 @@ final class MemberCarrier implements Carrier, GuestRoutes {
   private final TensorChannel channel;
   private final PeerPaths paths;
   private final long vectorBytes;
+  private final @Nullable NodeFaults faults;
+
+  /** Those who have sent from this node to itself, which they still can while it is isolated. */
+  private final Set<Long> ownSenders = ConcurrentHashMap.newKeySet();
 
   /** For frames on a detour, most of which are far shorter than a vector. */
   private final SizedPools detours = new SizedPools();
@@ -58,9 +64,16 @@ final class MemberCarrier implements Carrier, GuestRoutes {
 
   /**
    * @param length of a vector
+   * @param faults null if the run allows none
    */
   MemberCarrier(
-      ChannelConfig config, String advertised, ChannelListener port, PortPlan plan, long length) {
+      ChannelConfig config,
+      String advertised,
+      ChannelListener port,
+      PortPlan plan,
+      long length,
+      @Nullable NodeFaults faults) {
+    this.faults = faults;
     this.port = port;
     this.advertised = advertised;
     this.takesTurns = plan.takesTurns();
@@ -92,6 +105,9 @@ final class MemberCarrier implements Carrier, GuestRoutes {
       Endpoint to, FrameHeader header, byte[] meta, Lease payload, long bytes, SendCallback done) {
     if (isGuestHere(to)) {
       toGuest(to, counters.frame(header, meta, payload, bytes, -1, done));
+    } else if (isCutOff(to, header)) {
+      payload.close();
+      done.done(SendOutcome.SENT, ""); // A real sender does not notice the loss either.
     } else if (PacketFrames.is(header)) {
       channel.sendBeyondLimit(to.withGuest(0), header, meta, payload, bytes, done);
     } else if (paths.covers(to)) {
@@ -112,14 +128,31 @@ final class MemberCarrier implements Carrier, GuestRoutes {
       SendCallback done) {
     if (isGuestHere(to)) {
       toGuest(to, counters.frame(header, meta, payload, bytes, bit, done));
+    } else if (isCutOff(to, header)) {
+      send(to, header, meta, payload, bytes, done);
     } else {
       channel.sendDamaged(to.withGuest(0), header, meta, payload, bytes, bit, done);
     }
   }
 
+  private boolean isCutOff(Endpoint to, FrameHeader header) {
+    if (faults == null) {
+      return false;
+    }
+    if (isHere(to)) {
+      ownSenders.add(header.sender());
+      return false;
+    }
+    return faults.isolated();
+  }
+
   private boolean isGuestHere(Endpoint to) {
+    return to.guest() != 0 && isHere(to);
+  }
+
+  private boolean isHere(Endpoint to) {
     Endpoint own = channel.endpoint();
-    return to.guest() != 0 && to.sharesMemoryWith(own) && to.stream() == own.stream();
+    return to.sharesMemoryWith(own) && to.stream() == own.stream();
   }
 
   private void toGuest(Endpoint to, Frame frame) {
@@ -225,6 +258,13 @@ final class MemberCarrier implements Carrier, GuestRoutes {
 
     @Override
     public void received(FrameHeader header, ByteBuffer meta, @Nullable Lease payload, long bytes) {
+      if (faults != null && faults.isolated() && !ownSenders.contains(header.sender())) {
+        if (payload != null) {
+          payload.close();
+        }
+        refused(header, DropReason.ABANDONED, "an injected fault isolates this node");
+        return;
+      }
       if (!Detour.is(header) || payload == null) {
         super.received(header, meta, payload, bytes);
         return;

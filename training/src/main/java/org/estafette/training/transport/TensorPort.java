@@ -153,7 +153,8 @@ public final class TensorPort implements AutoCloseable {
         payloads,
         plan,
         lost,
-        (port, here) -> new MemberCarrier(config, advertised, port, plan, payloads.length()));
+        (port, here) ->
+            new MemberCarrier(config, advertised, port, plan, payloads.length(), activeFaults));
     if (activeFaults != null) {
       member().channel().sharedMemoryFull(activeFaults::sharedMemoryFull);
     }
@@ -258,6 +259,11 @@ public final class TensorPort implements AutoCloseable {
   /** The faults that are applied at this node; null if the run allows none. */
   public @Nullable NodeFaults activeFaults() {
     return activeFaults;
+  }
+
+  /** Whether an injected fault cuts this port's node off from all others. */
+  public boolean isolated() {
+    return activeFaults != null && activeFaults.isolated();
   }
 
   /** Ends the media driver as a crash would; false if this JVM runs none. */
