@@ -51,12 +51,7 @@ final class FaultyProcessesTest {
 
   /** Finds the run's first process, and notes what must be gone after the test. */
   private ProcessHandle launcher(int children) throws IOException {
-    ProcessHandle launcher =
-        ProcessHandle.current()
-            .children()
-            .filter(p -> has(p, "--out=" + dir.resolve("run")))
-            .findFirst()
-            .orElseThrow();
+    ProcessHandle launcher = launcherOf(dir.resolve("run"));
     processes.addAll(Programs.working(launcher.descendants()));
     assertThat(processes).hasSize(children);
     processes.add(launcher);
@@ -76,8 +71,16 @@ final class FaultyProcessesTest {
     return Uncheck.get(() -> Files.readString(line)).contains("\0" + argument + "\0");
   }
 
-  static ProcessHandle process(ProcessHandle parent, int index) {
-    return parent.descendants().filter(p -> has(p, "process-" + index)).findFirst().orElseThrow();
+  static ProcessHandle launcherOf(Path run) {
+    return ProcessHandle.current()
+        .children()
+        .filter(p -> has(p, "--out=" + run))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  static ProcessHandle child(ProcessHandle parent, String key) {
+    return parent.descendants().filter(p -> has(p, key)).findFirst().orElseThrow();
   }
 
   /** Lowers the budget to a few more rounds, and again if the run had passed that by then. */
@@ -116,7 +119,7 @@ final class FaultyProcessesTest {
     KeyFolderGenerator.create(keys, List.of(), 9, false);
     try (TestRun run = TestRun.onProcesses(endless(2).set("security.keys", keys))) {
       awaitPushes(run, 2);
-      assertThat(process(launcher(2), 0).destroyForcibly()).isTrue();
+      assertThat(child(launcher(2), "process-0").destroyForcibly()).isTrue();
       run.await(e -> e.kind().equals("restarted"));
       awaitPushes(run, 2);
       finishSoon(run.folder());
@@ -135,7 +138,7 @@ final class FaultyProcessesTest {
     // Stages measure their speed before they train.
     try (TestRun run = TestRun.onProcesses(config).timeout(Duration.ofMinutes(4))) {
       awaitPushes(run, 1);
-      assertThat(process(launcher(2), 1).destroyForcibly()).isTrue();
+      assertThat(child(launcher(2), "process-1").destroyForcibly()).isTrue();
       run.await(RunEvent.of("worker-0", "restarted"));
       finishSoon(run.folder());
       finished(run);

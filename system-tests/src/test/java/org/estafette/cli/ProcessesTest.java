@@ -115,7 +115,7 @@ final class ProcessesTest {
     await()
         .atMost(timeout)
         .until(() -> pushes("worker-0") > 0 && pushes("worker-1") > 0 && pushes("worker-2") > 0);
-    assertThat(FaultyProcessesTest.process(p.toHandle(), 0).destroyForcibly()).isTrue();
+    assertThat(FaultyProcessesTest.child(p.toHandle(), "process-0").destroyForcibly()).isTrue();
     await().atMost(timeout).until(this::bothPushedAfterARestart);
     long loweredBudget = FaultyProcessesTest.finishSoon(run());
     assertThat(status(p)).as(output()).isZero();
