@@ -153,7 +153,7 @@ final class FaultyRunsTest {
   void closingShouldNotWaitForAFrozenServer() throws Exception {
     TrainingConfig endless = config.set("tokens", 1_000_000_000).folder(dir.resolve("run"));
     try (TestRun run = virtual ? TestRun.inVirtualTime(endless) : TestRun.inThisJvm(endless)) {
-      run.inject("kind = freeze, who = server, seconds = 1h, at = 0");
+      run.inject("kind = freeze, who = server, seconds = 1h");
       run.timeout(Duration.ofMillis(300));
       assertThatThrownBy(() -> run.await(RunEvent.saying("never")))
           .hasMessageContaining("waited 0.3 s");

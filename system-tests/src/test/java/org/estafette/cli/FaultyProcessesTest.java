@@ -201,6 +201,26 @@ final class FaultyProcessesTest {
     }
   }
 
+  @Test
+  void gossipShouldGiveUpAnIsolatedNodeAndTakeItBack() throws Exception {
+    TrainingConfig config =
+        endless(3).set("strategy", "gossip").set("cluster.failure-detection", "quick");
+    try (TestRun run = TestRun.onProcesses(config)) {
+      awaitPushes(run, 3);
+      launcher(3);
+      run.inject("kind = isolate, who = process-1, seconds = 20");
+      run.await(RunEvent.saying("cannot be reached"));
+      String worker = run.await(e -> e.kind().equals("lost")).subject();
+      run.await(RunEvent.of(worker, "restarted"));
+      awaitPushes(run, 3);
+      RunHistory history = run.stop();
+
+      assertThat(history.violations()).isEmpty();
+      assertThat(history.messages().applied()).isPositive();
+      assertThat(history.result().summary().exchanges().repairs()).isPositive();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {"kind = kill, who = server", "kind = isolate, who = server, seconds = 60"})

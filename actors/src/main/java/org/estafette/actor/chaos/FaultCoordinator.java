@@ -238,8 +238,8 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       case Fault.Slow f when f.who().isServer() -> refuse(f, "the server takes no local steps");
       case Fault.Poison f when f.who().isServer() -> refuse(f, "the server takes no local steps");
       case Fault.Freeze f when f.who().isServer() -> {
+        begin(f); // The server records the fault, which it cannot do while it is frozen.
         server.accept(new ServerMessage.FreezeServer(f.seconds()));
-        begin(f);
       }
       case Fault.SkewClock f ->
           refuse(f, "a run uses only monotonic clocks, so the wall clock has no effect");
