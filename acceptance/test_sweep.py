@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import csv
+import os
 import signal
 from pathlib import Path
 
@@ -53,6 +54,27 @@ def test_a_sweep_that_was_interrupted_and_killed_has_the_trials_of_an_undisturbe
     assert len(trials(folder)) == 4
     assert trials(folder) == trials(estafette.folder / "whole")
     assert len(list(folder.glob("trials/*/checkpoints"))) == 1
+
+
+def test_an_experiment_that_was_killed_has_the_curves_of_one_on_a_single_core(
+    estafette: Estafette, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    conf = estafette.folder / "two.conf"
+    conf.write_text(CONFIGURATION + "\nexperiment { variants { a {}, b.strategy = sync }, seeds = 3 }")
+    folder = estafette.folder / "parts"
+    first = estafette.start("sweep", conf, "--out", folder)
+    first.until((folder / "trials/4/config.conf").exists, "its fourth trial")
+    first.process.kill()
+    first.wait(None)
+    ended = (folder / "trials.jsonl").read_text().splitlines()
+    estafette.run("sweep", "--resume", "--out", folder)
+    assert set(ended) < set((folder / "trials.jsonl").read_text().splitlines())
+
+    options = os.environ.get("ESTAFETTE_OPTS", "")
+    monkeypatch.setenv("ESTAFETTE_OPTS", options + " -XX:ActiveProcessorCount=1")
+    assert "at a time 1 trial" in estafette.run("sweep", conf, "--out", "whole").screen
+    for name in ("curves.csv", "table.csv", "figure.svg"):
+        assert (folder / name).read_text() == (estafette.folder / "whole" / name).read_text()
 
 
 def test_real_trials_go_on_after_a_refusal_and_the_best_one_trains(estafette: Estafette) -> None:

@@ -136,6 +136,7 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
   public static Comparison compare(Path file, Path folder, List<String> options) throws Exception {
     SweepCommand command = new SweepCommand();
     new CommandLine(command)
+        .setCaseInsensitiveEnumValuesAllowed(true)
         .parseArgs(
             Stream.concat(
                     Stream.of(file.toString(), "--resume", "--out=" + folder), options.stream())
@@ -288,7 +289,7 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
             .findAny()
             .ifPresent(key -> {
               throw new ConfigException(
-                  "an option sets " + key + ", too (expected it only in the file)");
+                  key + " is given, and the variant sets it too (expected only one of the two)");
             });
         OpenedRun run =
             new RunStart(

@@ -271,6 +271,7 @@ final class SweepLoop {
             device.threads(),
             !device.names().equals("cpu")
                 && (!device.names().equals("auto") || !Devices.gpus().isEmpty()));
+        printer.line("at a time", slots.describe());
       }
     } catch (IOException | ConfigException e) {
       // The trial is writing or deleting these files, so they are read again later.

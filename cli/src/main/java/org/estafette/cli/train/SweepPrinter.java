@@ -102,7 +102,7 @@ record SweepPrinter(SweepFolder folder, SweepPlan plan, PrintStream out) {
     out.println(text);
   }
 
-  private void line(String label, String text) {
+  void line(String label, String text) {
     out.printf(Locale.ROOT, "  %-9s %s%n", label, text);
   }
 }

@@ -190,7 +190,7 @@ final class TrialRunner {
       throws IOException, InterruptedException {
     List<String> command = ChildJvm.command(output.toAbsolutePath(), ChildJvm.TRIAL_MAIN);
     // Unlike --threads, this stays out of the trial's configuration, which users train later.
-    command.add(1, "-XX:ActiveProcessorCount=" + cores);
+    command.add(command.size() - 1, "-XX:ActiveProcessorCount=" + cores);
     command.add(String.valueOf(ProcessHandle.current().pid()));
     Files.createDirectories(folder.runs());
     Path lock = Path.of(output.toAbsolutePath() + ".lock");

@@ -38,6 +38,14 @@ final class TrialSlots {
     return Math.clamp((long) (memory / HEADROOM / peak), 1, Math.max(1, most));
   }
 
+  String describe() {
+    return width()
+        + (width() == 1 ? " trial" : " trials")
+        + (width() < most
+            ? ", as memory allows"
+            : width() < cores ? ", as its threads or the GPU allow" : "");
+  }
+
   /** The cores of a trial that begins while this many, with itself, have not ended. */
   int coresOfOne(int open) {
     return cores / Math.clamp(open, 1, width());

@@ -14,12 +14,15 @@ import org.estafette.cli.InProcessCli.Result;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.record.summary.Summary;
+import org.estafette.training.sweep.Comparison;
 import org.estafette.training.sweep.SweepFolder;
 import org.estafette.training.sweep.Trial;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code estafette sweep}. Signals and real trials are in acceptance/test_sweep.py. */
 @Tag("system")
@@ -165,6 +168,55 @@ final class SweepCommandTest {
     assertThat(sweep(folder, "--resume", "--trials=2").err()).contains("judge.py has changed");
     Files.writeString(judge, function);
     assertThat(sweep(folder, "--resume", "--trials=2").status()).isZero();
+  }
+
+  private static Path experiment(String block) throws IOException {
+    return Files.writeString(
+        dir.resolve("experiment.conf"), CONFIGURATION + "experiment { " + block + " }");
+  }
+
+  @Test
+  void moreSeedsShouldAddOnlyTheirOwnTrialsToAnExperiment() throws Exception {
+    Path folder = dir.resolve("experiment");
+    String variants = "variants { slow { inner.rate = 0.0001 }, fast { inner.rate = 0.3 } }, ";
+    Result begun = sweep(folder, experiment(variants + "seeds = 1").toString());
+    assertThat(begun.out()).as(begun.err()).contains("one seed ranks nothing");
+    String first = Files.readString(folder.resolve("trials.jsonl"));
+
+    Comparison all = SweepCommand.compare(experiment(variants + "seeds = 2"), folder, List.of());
+    assertThat(all.rows()).extracting(row -> row.cell().variant()).containsExactly("fast", "slow");
+    assertThat(all.rows().getFirst().trials().getFirst().validationLoss())
+        .isEqualTo(at("0.3").validationLoss());
+    assertThat(folder.resolve("trials.jsonl")).content().startsWith(first).hasLineCount(4);
+    assertThat(folder.resolve("curves.csv")).content().contains("4,finished,fast,2,");
+    assertThat(folder.resolve("best.conf")).content().startsWith("# Trial 2 ");
+
+    for (String other : List.of(variants + "seeds = 1", "variants.slow {}, seeds = 2")) {
+      assertThat(sweep(folder, "--resume", experiment(other).toString()).err())
+          .contains("only more seeds");
+    }
+    assertThat(sweep(folder, "--resume", "--trials=9").err()).contains("for an experiment");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          iner.rate = 1                    | did you mean
+          grid.inner.rate = [0.1, -1]      | inner.rate=-1
+          mailbox = org.example.Missing    | org.example.Missing
+          outer.rule = org.example.Missing | org.example.Missing
+          workers.count = 3                | --workers is given
+          """)
+  void aMistakeInALaterVariantShouldBeRefusedBeforeTheFirstTrial(String keys, String message)
+      throws IOException {
+    Path folder = dir.resolve("mistaken");
+    Path file = experiment("variants { good {}, bad { " + keys + " } }");
+    Result result = sweep(folder, file.toString(), "--workers=2");
+    assertThat(result.status()).isEqualTo(ExitStatus.USAGE.code());
+    assertThat(result.err()).contains("variant bad", message);
+    assertThat(folder).doesNotExist();
   }
 
   @Test
