@@ -79,6 +79,38 @@ record MethodVariant(
     return start(task, rate, 0, MessageLoss.NONE, 0);
   }
 
+  /** The error of the mean, and the mean squared distance of the workers to it. */
+  record Level(double error, double distance2) {}
+
+  /**
+   * The means over so many rounds after the first 1,000, and over the seeds after {@code seed}.
+   *
+   * @param rate before the correction
+   * @param lost the share of the messages
+   */
+  Level level(
+      RandomQuadratics task,
+      double rate,
+      double sigma,
+      double lost,
+      int rounds,
+      int seeds,
+      long seed) {
+    double error = 0;
+    double distance2 = 0;
+    for (long own = seed + 1; own <= seed + seeds; own++) {
+      try (LockStep run = start(task, rate * correction, sigma, MessageLoss.of(lost, own), own)) {
+        run.rounds(1000);
+        for (int t = 0; t < rounds; t++) {
+          run.round();
+          error += task.error(run.mean());
+          distance2 += run.consensusDistance2();
+        }
+      }
+    }
+    return new Level(error / (seeds * rounds), distance2 / (seeds * rounds));
+  }
+
   /** The variants compared by the rounds that they need to reach a target error. */
   static List<MethodVariant> compared(int n) {
     List<MethodVariant> all = new ArrayList<>(relays(n));

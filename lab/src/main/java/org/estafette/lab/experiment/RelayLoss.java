@@ -11,9 +11,9 @@ import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
+import org.estafette.lab.experiment.MethodVariant.Level;
 import org.estafette.lab.quadratic.QuadraticsSpec;
 import org.estafette.lab.quadratic.RandomQuadratics;
-import org.estafette.simulation.MessageLoss;
 
 /**
  * Each message between two workers is lost independently with some probability. The effect on
@@ -23,11 +23,6 @@ public final class RelayLoss implements Experiment {
   private static final int N = 16;
   private static final double RATE = 0.05;
   private static final double SIGMA = 0.1;
-
-  /**
-   * Error of the mean, and the mean squared distance of the workers to it, over the last rounds.
-   */
-  private record Level(double error, double distance2) {}
 
   @Override
   public String name() {
@@ -50,7 +45,7 @@ public final class RelayLoss implements Experiment {
       Map<Double, Level> byLoss = new LinkedHashMap<>();
       StringBuilder line = new StringBuilder(c.name() + ":");
       for (double p : losses) {
-        Level level = level(c, task, SIGMA, p, seeds, effort.seed());
+        Level level = c.level(task, RATE, SIGMA, p, 500, seeds, effort.seed());
         byLoss.put(p, level);
         line.append(text("  %.0f %% lost: %.1e", 100 * p, level.error()));
       }
@@ -62,32 +57,6 @@ public final class RelayLoss implements Experiment {
     exact(effort, progress, claims);
     return new ExperimentResult(
         claims, List.of(table(levels, losses, seeds)), List.of(figure(levels)));
-  }
-
-  private static Level level(
-      MethodVariant c,
-      RandomQuadratics task,
-      double sigma,
-      double lost,
-      int seeds,
-      long firstSeed) {
-    double error = 0;
-    double distance2 = 0;
-    int count = 0;
-    for (int s = 0; s < seeds; s++) {
-      long seed = firstSeed + 1 + s;
-      try (LockStep run =
-          c.start(task, RATE * c.correction(), sigma, MessageLoss.of(lost, seed), seed)) {
-        run.rounds(1000);
-        for (int t = 0; t < 500; t++) {
-          run.round();
-          error += task.error(run.mean());
-          distance2 += run.consensusDistance2();
-          count++;
-        }
-      }
-    }
-    return new Level(error / count, distance2 / count);
   }
 
   private static void claims(Map<String, Map<Double, Level>> levels, List<Claim> claims) {
@@ -134,7 +103,7 @@ public final class RelayLoss implements Experiment {
             .filter(c -> c.name().equals(MethodVariant.HOLD))
             .findFirst()
             .orElseThrow();
-    Level level = level(hold, task, 0, 0.3, 1, effort.seed());
+    Level level = hold.level(task, RATE, 0, 0.3, 500, 1, effort.seed());
     progress.line(text("hold without noise, 30 %% lost: %.1e", level.error()));
     claims.add(
         new Claim(

@@ -148,6 +148,7 @@ public final class RelayNeighbours implements Experiment {
 
   private static List<Claim> claims(List<Row> rows) {
     List<Claim> claims = new ArrayList<>();
+
     double[] measured = column(rows, Row::rate);
     double byNeighbours = rankCorrelation(column(rows, Row::neighbours), measured);
     double byGap = rankCorrelation(column(rows, Row::gap), measured);
@@ -225,30 +226,17 @@ public final class RelayNeighbours implements Experiment {
   }
 
   private static Table table(List<Row> rows) {
-    return new Table(
-        "neighbours",
-        text(
-            "D-SGD from noise alone, n=%d, d=%d: ‖x‖² shrinks by a factor of 1 − r per round",
-            N, D),
-        List.of(
-            "graph",
-            "spectral gap",
-            "n_W(γ)",
-            "predicted step",
-            "best step",
-            "predicted r",
-            "measured r"),
-        rows.stream()
-            .<List<Object>>map(r ->
-                List.of(
-                    r.graph(),
-                    r.gap(),
-                    r.neighbours(),
-                    r.predicted().stepSize(),
-                    r.step(),
-                    r.predicted().rate(),
-                    r.rate()))
-            .toList());
+    String title =
+        "D-SGD from noise alone, n=%d, d=%d: ‖x‖² shrinks by a factor of 1 − r per round";
+    return new Columns<>(rows)
+        .add("graph", Row::graph)
+        .add("spectral gap", Row::gap)
+        .add("n_W(γ)", Row::neighbours)
+        .add("predicted step", row -> row.predicted().stepSize())
+        .add("best step", Row::step)
+        .add("predicted r", row -> row.predicted().rate())
+        .add("measured r", Row::rate)
+        .table("neighbours", text(title, N, D));
   }
 
   private static Figure figure(List<Row> rows) {

@@ -16,7 +16,6 @@ import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.lab.quadratic.QuadraticsSpec;
 import org.estafette.lab.quadratic.RandomQuadratics;
-import org.estafette.simulation.MessageLoss;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.spectrum.Spectrum;
 
@@ -396,18 +395,7 @@ public final class RelayQuadratics implements Experiment {
 
   private static double plateau(
       MethodVariant c, RandomQuadratics task, double sigma, int seeds, long firstSeed) {
-    double sum = 0;
-    for (int s = 0; s < seeds; s++) {
-      double rate = RATE * c.correction();
-      try (LockStep run = c.start(task, rate, sigma, MessageLoss.NONE, firstSeed + 1 + s)) {
-        run.rounds(1000);
-        for (int t = 0; t < 1000; t++) {
-          run.round();
-          sum += task.error(run.mean());
-        }
-      }
-    }
-    return sum / seeds / 1000;
+    return c.level(task, RATE, sigma, 0, 1000, seeds, firstSeed).error();
   }
 
   /** D² diverges if W has an eigenvalue below −1/3; with (W + I)/2 it does not. */

@@ -14,6 +14,7 @@ import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.image.CifarReader;
 import org.estafette.lab.experiment.ClaimsExperiment;
 import org.estafette.lab.experiment.Experiment;
+import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.RelayCifar;
 import org.estafette.lab.experiment.RelayFailure;
 import org.estafette.lab.experiment.RelayLoss;
@@ -63,19 +64,49 @@ public final class Experiments {
                   "Checks the published claims about models, losses and training data, each over"
                       + " several seeds.",
                   ModelClaims.all())),
-          new Entry(new Regions()),
-          onText(Stages::new),
-          onText(PathComparison::new),
+          new Entry(
+              new FileExperiment(
+                  "regions",
+                  "Servers for slow links and slow workers: one for each region (HALoS), one that"
+                      + " answers the first half (ACPD), and one that merges fragments from a"
+                      + " quorum (Decoupled DiLoCo).",
+                  "",
+                  Regions::of)),
+          inFile(
+              "stages",
+              Stages::of,
+              "Schedules for a model in four stages, in time and in loss: a flush, Ouroboros, DSP"
+                  + " and weight stashing."),
+          inFile(
+              "paths",
+              PathComparison::of,
+              "Compares 2 × 2 paths (DiPaCo) with a dense model of a path's size, at equal steps"
+                  + " per worker."),
           new Entry(new MachineSpeedup(null), (_, _) -> new MachineSpeedup(null)),
           new Entry(new RewardSpeedup(null, 0), (_, _) -> new RewardSpeedup(null, 0)),
-          onText(text -> speedup(text, 2)),
-          onText(Experiments::largeSpeedup),
+          inFile(
+              "speedup",
+              Speedup::of,
+              "How much sooner 2, 4 and 8 workers reach a loss than the fastest of them alone, with"
+                  + " the defaults of every strategy."),
+          inFile(
+              "speedup-large",
+              Speedup::of,
+              "The speedup of four workers for the GPT of conf/shakespeare.conf; takes much"
+                  + " longer."),
           onText(CrowdSpeedup::new),
           onText(LinkSpeedup::new),
           onText(LinkMethods::new),
           onText(Ladder::new),
-          onText(text -> new Compression(text, false)),
-          onText(text -> new Compression(text, true)));
+          inFile(
+              "compression",
+              Compression::ofAll,
+              "Compares all codecs over slow links, and checks the published claims about them."),
+          inFile(
+              "compression-large",
+              Compression::ofStrongest,
+              "The cost of 100-fold compression for the GPT of conf/shakespeare.conf; takes much"
+                  + " longer."));
 
   private Experiments() {}
 
@@ -153,13 +184,8 @@ public final class Experiments {
     return new Entry(create.apply(""), (data, progress) -> create.apply(data.toString()));
   }
 
-  /** {@code speedup}, with all runs repeated for that many seeds. */
-  public static Experiment speedup(String text, int seeds) {
-    return new Speedup(GptTask.small(600, text), false, seeds);
-  }
-
-  /** {@code speedup-large}. */
-  public static Experiment largeSpeedup(String text) {
-    return new Speedup(GptTask.large(977, text), true, 1);
+  private static Entry inFile(
+      String name, Function<FileRuns, ExperimentResult> claims, String about) {
+    return onText(text -> new FileExperiment(name, about, text, claims));
   }
 }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.lab.experiment.Columns;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
@@ -40,6 +41,10 @@ final class MachineTable {
     /** Empty if they were not asked for. */
     List<Gain> bounds() {
       return trials.stream().map(Result::bound).filter(Objects::nonNull).toList();
+    }
+
+    boolean overfits() {
+      return gains().stream().anyMatch(gain -> gain.alone().overfits());
     }
 
     double mean(ToDoubleFunction<Result> value) {
@@ -147,52 +152,29 @@ final class MachineTable {
   }
 
   private static Table table(List<Line> lines) {
-    List<List<Object>> rows = new ArrayList<>();
-    for (Line line : lines) {
-      DoubleSummaryStatistics speedup = speedups(line.gains());
-      rows.add(
-          List.of(
-              line.row().title(),
-              line.row().pushSteps(),
-              line.steps(),
-              rounded(line.mean(t -> t.plan().config().epochs().count())),
-              mean(line.gains()),
-              rounded(speedup.getMin()),
-              rounded(speedup.getMax()),
-              mean(line.bounds()),
-              line.mean(t -> t.gain().run().loss()),
-              line.mean(t -> t.usual().loss()),
-              rounded(line.mean(t -> t.gain().run().seconds())),
-              rounded(line.mean(t -> t.usual().seconds())),
-              rounded(line.mean(Result::ofNodes)),
-              line.gains().stream().anyMatch(gain -> gain.alone().overfits())
-                  ? "alone, a shorter run is as good"
-                  : ""));
-    }
     List<Result> first = lines.getFirst().trials();
-    return new Table(
-        "machines",
-        String.format(
-            Locale.ROOT,
-            "Speedup, %s; losses on %d held-out chats, and virtual seconds",
-            first.size() == 1 ? "one seed" : "means of " + first.size() + " seeds",
-            first.getFirst().plan().heldOut()),
-        List.of(
+    return new Columns<>(lines)
+        .add("machines", line -> line.row().title())
+        .add("steps of a push", line -> line.row().pushSteps())
+        .add("steps", Line::steps)
+        .add("epochs", line -> rounded(line.mean(t -> t.plan().config().epochs().count())))
+        .add("speedup", line -> mean(line.gains()))
+        .add("min", line -> rounded(speedups(line.gains()).getMin()))
+        .add("max", line -> rounded(speedups(line.gains()).getMax()))
+        .add("bound", line -> mean(line.bounds()))
+        .add("loss", line -> line.mean(t -> t.gain().run().loss()))
+        .add("loss alone", line -> line.mean(t -> t.usual().loss()))
+        .add("time", line -> rounded(line.mean(t -> t.gain().run().seconds())))
+        .add("time alone", line -> rounded(line.mean(t -> t.usual().seconds())))
+        .add("share of the others", line -> rounded(line.mean(Result::ofNodes)))
+        .add("note", line -> line.overfits() ? "alone, a shorter run is as good" : "")
+        .table(
             "machines",
-            "steps of a push",
-            "steps",
-            "epochs",
-            "speedup",
-            "min",
-            "max",
-            "bound",
-            "loss",
-            "loss alone",
-            "time",
-            "time alone",
-            "share of the others",
-            "note"),
-        rows);
+            String.format(
+                Locale.ROOT,
+                "Speedup, %s; losses on %d held-out chats, and virtual seconds",
+                first.size() == 1 ? "one seed" : "means of " + first.size() + " seeds",
+                first.getFirst().plan().heldOut()));
   }
 
   private static Table baselines(List<Line> lines) {

@@ -1,14 +1,16 @@
 package org.estafette.lab.reproduce;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.estafette.lab.experiment.Columns;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Series;
@@ -67,81 +69,50 @@ record RewardTable(
     return !Double.isFinite(value) ? "–" : (Object) (Math.round(100 * value) / 100.0);
   }
 
-  private List<Object> cells(String title, double capacity, RewardRuns runs, double bound) {
-    double speedup = alone.seconds() / runs.seconds();
-    DoubleSummaryStatistics each =
-        runs.runs().stream()
-            .mapToDouble(run -> alone.seconds() / run.seconds())
-            .summaryStatistics();
-    return List.of(
-        title,
-        rounded(capacity),
-        rounded(speedup),
-        rounded(
-            runs.equals(alone) ? Double.NaN : speedup * Math.hypot(runs.error(), alone.error())),
-        rounded(each.getMin()),
-        rounded(each.getMax()),
-        rounded(bound),
-        rounded(usual.seconds() / runs.seconds()),
-        Math.round(runs.answers()),
-        Math.round(runs.seconds()),
-        runs.missed());
-  }
+  /** A row of the table, also for one machine. */
+  private record Row(String title, double capacity, RewardRuns runs, double bound) {}
 
   private Table speedups(List<Line> lines) {
-    List<List<Object>> rows = new ArrayList<>();
+    List<Row> rows = new ArrayList<>();
     if (!searched.isEmpty()) {
-      rows.add(
-          cells(
-              String.format(
-                  Locale.ROOT,
-                  "one at its best: batch %d and rate %.2g",
-                  best.batch(),
-                  best.rate()),
-              1,
-              alone,
-              Double.NaN));
+      String title = text("one at its best: batch %d and rate %.2g", best.batch(), best.rate());
+      rows.add(new Row(title, 1, alone, Double.NaN));
     }
-    rows.add(cells("one with the defaults", 1, usual, Double.NaN));
-    lines.forEach(line ->
-        rows.add(cells(line.row().title(), line.row().capacity(), line.runs(), bound(line))));
-    return new Table(
-        "machines",
-        "Speedup to a held-out score of "
-            + target
-            + "; geometric means of "
-            + alone.runs().size()
-            + " seeds",
-        List.of(
-            "machines",
-            "their sum",
-            "speedup",
-            "standard error",
-            "min",
-            "max",
-            "bound",
-            "over the defaults",
-            "answers",
-            "virtual seconds",
-            "runs below the score"),
-        rows);
+    rows.add(new Row("one with the defaults", 1, usual, Double.NaN));
+    lines.forEach(l -> rows.add(new Row(l.row().title(), l.row().capacity(), l.runs(), bound(l))));
+    String title = "Speedup to a held-out score of %s; geometric means of %d seeds";
+    return new Columns<>(rows)
+        .add("machines", Row::title)
+        .add("their sum", row -> rounded(row.capacity()))
+        .add("speedup", row -> rounded(alone.seconds() / row.runs().seconds()))
+        .add("standard error", row -> rounded(error(row.runs())))
+        .add("min", row -> rounded(each(row.runs()).getMin()))
+        .add("max", row -> rounded(each(row.runs()).getMax()))
+        .add("bound", row -> rounded(row.bound()))
+        .add("over the defaults", row -> rounded(usual.seconds() / row.runs().seconds()))
+        .add("answers", row -> Math.round(row.runs().answers()))
+        .add("virtual seconds", row -> Math.round(row.runs().seconds()))
+        .add("runs below the score", row -> row.runs().missed())
+        .table("machines", text(title, target, alone.runs().size()));
+  }
+
+  private double error(RewardRuns runs) {
+    double speedup = alone.seconds() / runs.seconds();
+    return runs.equals(alone) ? Double.NaN : speedup * Math.hypot(runs.error(), alone.error());
+  }
+
+  private DoubleSummaryStatistics each(RewardRuns runs) {
+    return runs.runs().stream().mapToDouble(r -> alone.seconds() / r.seconds()).summaryStatistics();
   }
 
   private Table search() {
-    List<List<Object>> rows = new ArrayList<>();
-    searched.forEach((choice, runs) ->
-        rows.add(
-            List.of(
-                choice.batch(),
-                choice.rate(),
-                Math.round(runs.answers()),
-                Math.round(runs.seconds()),
-                runs.missed())));
-    return new Table(
-        "alone",
-        "The search for one machine's best batch and rate, on other seeds",
-        List.of("batch", "rate", "answers", "virtual seconds", "runs below the score"),
-        rows);
+    return new Columns<>(List.copyOf(searched.entrySet()))
+        .add("batch", tried -> tried.getKey().batch())
+        .add("rate", tried -> tried.getKey().rate())
+        .add("answers", tried -> Math.round(tried.getValue().answers()))
+        .add("virtual seconds", tried -> Math.round(tried.getValue().seconds()))
+        .add("runs below the score", tried -> tried.getValue().missed())
+        .table("alone", "The search for one machine's best batch and rate, on other seeds");
   }
 
   private List<Figure> figures(List<Line> lines) {

@@ -11,7 +11,8 @@ class PathComparisonTest {
   @Test
   @Tag("nightly")
   void pathsShouldBeatADenseModelOfTheirSize() {
-    ExperimentResult result = new PathComparison("").run(new Experiment.Effort(true, 0), _ -> {});
+    ExperimentResult result =
+        PathComparison.of(new FileRuns("paths", "", new Experiment.Effort(true, 0), _ -> {}));
     assertThat(result.claims()).hasSize(2).allMatch(ExperimentResult.Claim::holds);
   }
 }

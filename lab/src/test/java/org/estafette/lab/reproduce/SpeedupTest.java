@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Series;
-import org.estafette.lab.reproduce.SpeedupCase.Machines;
 import org.estafette.training.run.TinyRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,11 +28,14 @@ class SpeedupTest {
 
   @Test
   void workersAndTheirBoundShouldHaveTheSameTime(@TempDir Path dir) throws Exception {
-    GptTask task = new GptTask(1, 1, 8, 8, 12, TinyRuns.text(dir).toString());
+    FileRuns runs =
+        new FileRuns("speedup", TinyRuns.text(dir).toString(), new Effort(true, 0), _ -> {});
+    runs.run(
+        cell -> cell.matches("4 (equal|distant) workers, async|4 unequal workers, bound"),
+        12 / 600.0);
 
-    assertThat(SpeedupCase.async(4, Machines.EQUAL).train(task, 1).seconds()).isEqualTo(12);
-    assertThat(SpeedupCase.bound(4, Machines.UNEQUAL).train(task, 1).seconds()).isEqualTo(12);
-    assertThat(SpeedupCase.async(4, Machines.SLOW_LINKS).train(task, 1).seconds())
-        .isGreaterThan(12);
+    assertThat(runs.mean("4 equal workers, async").seconds()).isEqualTo(12);
+    assertThat(runs.mean("4 unequal workers, bound").seconds()).isEqualTo(12);
+    assertThat(runs.mean("4 distant workers, async").seconds()).isGreaterThan(12);
   }
 }

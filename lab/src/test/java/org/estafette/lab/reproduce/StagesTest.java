@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.estafette.device.Devices;
+import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.PipelineTimes;
 import org.estafette.training.run.TinyRuns;
@@ -30,8 +29,7 @@ class StagesTest {
 
   @Test
   void aFlushedChainShouldHaveTheLossesOfOneMachine(@TempDir Path dir) throws Exception {
-    try (ExecutorService pool = Executors.newSingleThreadExecutor()) {
-      allHold(List.of(new Stages(TinyRuns.text(dir).toString()).exactness(pool, 1)));
-    }
+    String text = TinyRuns.text(dir).toString();
+    allHold(List.of(Stages.exactness(new FileRuns("stages", text, new Effort(true, 0), _ -> {}))));
   }
 }
