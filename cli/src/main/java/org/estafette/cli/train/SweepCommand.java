@@ -8,19 +8,15 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.PairedRun;
 import org.estafette.actor.session.RunStart;
 import org.estafette.cli.options.TrainingProgram;
 import org.estafette.cli.options.TypedOptions;
 import org.estafette.cli.print.ReadProgressPrinter;
-import org.estafette.cli.process.ExitStatus;
-import org.estafette.cli.process.RunFailedException;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
@@ -38,7 +34,6 @@ import org.estafette.training.run.RunBuilder;
 import org.estafette.training.run.RunInputs;
 import org.estafette.training.run.RunParts;
 import org.estafette.training.sweep.Budget;
-import org.estafette.training.sweep.Comparison;
 import org.estafette.training.sweep.ExperimentDesign;
 import org.estafette.training.sweep.ExperimentFile;
 import org.estafette.training.sweep.KeyRange;
@@ -46,7 +41,6 @@ import org.estafette.training.sweep.SearchSpace;
 import org.estafette.training.sweep.SweepFolder;
 import org.estafette.training.sweep.SweepPlan;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -127,33 +121,6 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
               + " --reward, else loss.")
   @Nullable Measure metric;
 
-  /**
-   * Runs what is missing of an experiment, as the command does. The folder then has its files.
-   *
-   * @param options more of the command's, such as {@code --tokens=1000}
-   * @throws InterruptedException if a signal has ended it
-   */
-  public static Comparison compare(Path file, Path folder, List<String> options) throws Exception {
-    SweepCommand command = new SweepCommand();
-    new CommandLine(command)
-        .setCaseInsensitiveEnumValuesAllowed(true)
-        .parseArgs(
-            Stream.concat(
-                    Stream.of(file.toString(), "--resume", "--out=" + folder), options.stream())
-                .toArray(String[]::new));
-    int status = command.call();
-    if (status != ExitStatus.OK.code()) {
-      String what = "the experiment in " + folder + " has not ended";
-      throw status == ExitStatus.INTERRUPTED.code()
-          ? new InterruptedException(what)
-          : new RunFailedException(what);
-    }
-    try (SweepFolder done = SweepFolder.open(folder)) {
-      SweepPlan plan = done.plan();
-      return Comparison.of(Objects.requireNonNull(plan.experiment()), plan.metric(), done.trials());
-    }
-  }
-
   @Override
   public TrainingProgram program() {
     return program;
@@ -205,7 +172,9 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
   /** The sweep to resume; null if the command describes one that died before it had a folder. */
   private @Nullable Path begun(Request request, boolean experiment) throws IOException {
     if (options.out == null) {
-      Path runs = Path.of(request.resolve().output().runFolder());
+      // What the variants of an experiment share may be no valid run by itself.
+      Settings where = request.ofUser().filter(setting -> setting.key().equals("run.folder"));
+      Path runs = Path.of(Request.of(where).resolve().output().runFolder());
       return SweepFolder.newestIn(runs)
           .orElseThrow(() ->
               new ConfigException("--resume: no sweep in " + runs + "; select one with --out DIR"));
@@ -234,10 +203,9 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
           (processes ? "--processes" : "--machines")
               + " in virtual time (expected --real as well)");
     }
-    Request request = options.model == null ? asked : options.openModel(asked).addTo(asked);
-    // What the variants share may be no valid run by itself.
-    ExperimentDesign first = file == null ? null : file.design(0);
-    RunConfig config = first == null ? request.resolve() : check(asked, first, out);
+    boolean withModel = file == null && options.model != null;
+    Request request = withModel ? options.openModel(asked).addTo(asked) : asked;
+    RunConfig config = file == null ? request.resolve() : check(request, file.design(0), out);
     options.hyperparameters.checkRate(config);
     if (machines) {
       PairedRun.check(config.with(Settings.NONE.withOption("--machines", "gateway.machines", true)))
@@ -274,39 +242,29 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
     }
   }
 
-  /**
-   * Builds the run of each cell, as its trials will, and returns the configuration of the first.
-   */
+  /** Builds the run of each cell, as its trials will, and returns the first one's settings. */
   private RunConfig check(Request request, ExperimentDesign design, PrintStream out)
       throws IOException {
     List<RunConfig> configs = new ArrayList<>();
     for (int trial = 1; trial <= design.cells().size(); trial++) {
       try {
         Settings own = ConfigReader.set(design.settings(trial)).without("seed");
-        own.all()
-            .map(Setting::key)
-            .filter(request.given()::isSet)
-            .findAny()
-            .ifPresent(key -> {
-              throw new ConfigException(
-                  key + " is given, and the variant sets it too (expected only one of the two)");
-            });
-        OpenedRun run =
-            new RunStart(
-                    options.withModel(request.withGiven(own.over(request.given()))), null, null)
-                .open();
+        for (String key : own.all().map(Setting::key).toList()) {
+          if (request.given().isSet(key)) {
+            throw new ConfigException(
+                key + " is given, and the variant sets it too (expected only one of the two)");
+          }
+        }
+        Request all = options.withModel(request.withGiven(own.over(request.given())));
+        OpenedRun run = new RunStart(all, null, null).open();
         configs.add(run.config());
         try (RunInputs inputs = run.openInputs(new ReadProgressPrinter(out, true), _ -> {});
             RunParts parts = RunBuilder.build(inputs)) {
           ConfiguredMailbox.check(parts.config());
         }
       } catch (ConfigException e) {
-        throw new ConfigException(
-            "variant "
-                + design.cell(trial).name()
-                + ": "
-                + String.valueOf(e.getMessage()).replace("(--set ", "(in the experiment, "),
-            e);
+        String why = String.valueOf(e.getMessage()).replace("(--set ", "(in the experiment, ");
+        throw new ConfigException("variant " + design.cell(trial).name() + ": " + why, e);
       }
     }
     return configs.getFirst();
@@ -334,7 +292,7 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
   /** The options for the trials, as they were typed. */
   private List<String> arguments(Request request) {
     List<String> arguments = TypedOptions.except(OWN, spec);
-    if (machines && !request.resolve().settings().has("gateway.await-machines")) {
+    if (machines && !request.ofUser().has("gateway.await-machines")) {
       // Or a short trial would be over before they have come, and trials would not compare.
       arguments.add("--set=gateway.await-machines=10m");
     }

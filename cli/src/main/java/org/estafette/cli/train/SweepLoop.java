@@ -14,7 +14,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.IntStream;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.Failures;
 import org.estafette.cli.process.InterruptHandler;
@@ -161,10 +160,11 @@ final class SweepLoop {
 
   /** The first trial that has neither ended nor begun. */
   private int missing() {
-    return IntStream.iterate(1, n -> n + 1)
-        .filter(n -> !trials.containsKey(n) && !running.containsKey(n))
-        .findFirst()
-        .orElseThrow();
+    int number = 1;
+    while (trials.containsKey(number) || running.containsKey(number)) {
+      number++;
+    }
+    return number;
   }
 
   private boolean allows(int number) {
@@ -267,10 +267,9 @@ final class SweepLoop {
           .progress()
           .anyMatch(p -> p.tokens() > 0 && (done || p.hasValidation()))) {
         Processors device = ConfigReader.recorded(run.config()).device();
+        boolean auto = device.names().equals("auto");
         slots.needs(
-            device.threads(),
-            !device.names().equals("cpu")
-                && (!device.names().equals("auto") || !Devices.gpus().isEmpty()));
+            device.threads(), auto ? !Devices.gpus().isEmpty() : !device.names().equals("cpu"));
         printer.line("at a time", slots.describe());
       }
     } catch (IOException | ConfigException e) {
@@ -283,16 +282,9 @@ final class SweepLoop {
     if (!running.isEmpty()) {
       int number = running.firstKey();
       long recorded = folder.run(number).metrics().toFile().length();
-      wait.working(
-          plan.real() ? recorded : trials.size(),
-          recorded == 0
-              ? ""
-              : "trial "
-                  + number
-                  + " to "
-                  + (plan.real() ? "move on; " : "end; ")
-                  + folder.output(number)
-                  + " says what it is doing");
+      String what = "trial " + number + (plan.real() ? " to move on; see " : " to end; see ");
+      Object progress = plan.real() ? recorded : trials.size();
+      wait.working(progress, recorded == 0 ? "" : what + folder.output(number));
     }
   }
 

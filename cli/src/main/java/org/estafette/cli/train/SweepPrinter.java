@@ -37,24 +37,12 @@ record SweepPrinter(SweepFolder folder, SweepPlan plan, PrintStream out) {
     String note =
         trial.note().isEmpty() ? NumberFormats.duration(trial.realSeconds()) : trial.note();
     boolean best = plan.experiment() == null && standings.best().equals(Optional.of(trial));
-    line(
-        "trial " + trial.number(),
-        Design.inWords(trial.values())
-            + ": "
-            + result
-            + " ("
-            + note
-            + ")"
-            + (best ? ", the best so far" : "")
-            + (secondsLeft > 0
-                ? "; "
-                    + standings.trials().size()
-                    + " of "
-                    + plan.budget().trials()
-                    + ", "
-                    + NumberFormats.roughDuration(secondsLeft)
-                    + " left"
-                : ""));
+    String line = Design.inWords(trial.values()) + ": " + result + " (" + note + ")";
+    if (secondsLeft > 0) {
+      line += "; " + standings.trials().size() + " of " + plan.budget().trials();
+      line += ", " + NumberFormats.roughDuration(secondsLeft) + " left";
+    }
+    line("trial " + trial.number(), line + (best ? "; the best so far" : ""));
   }
 
   void results(SweepReport report) {

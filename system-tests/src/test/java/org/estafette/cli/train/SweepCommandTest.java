@@ -14,7 +14,6 @@ import org.estafette.cli.InProcessCli.Result;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.training.record.summary.Summary;
-import org.estafette.training.sweep.Comparison;
 import org.estafette.training.sweep.SweepFolder;
 import org.estafette.training.sweep.Trial;
 import org.junit.jupiter.api.BeforeAll;
@@ -183,10 +182,12 @@ final class SweepCommandTest {
     assertThat(begun.out()).as(begun.err()).contains("one seed ranks nothing");
     String first = Files.readString(folder.resolve("trials.jsonl"));
 
-    Comparison all = SweepCommand.compare(experiment(variants + "seeds = 2"), folder, List.of());
-    assertThat(all.rows()).extracting(row -> row.cell().variant()).containsExactly("fast", "slow");
-    assertThat(all.rows().getFirst().trials().getFirst().validationLoss())
-        .isEqualTo(at("0.3").validationLoss());
+    Path file = experiment(variants + "seeds = 2");
+    assertThat(sweep(folder, file.toString(), "--resume").out())
+        .containsPattern("1 +fast +best mean");
+    assertThat(folder.resolve("trials.csv"))
+        .content()
+        .contains("2,finished,fast,1," + at("0.3").validationLoss());
     assertThat(folder.resolve("trials.jsonl")).content().startsWith(first).hasLineCount(4);
     assertThat(folder.resolve("curves.csv")).content().contains("4,finished,fast,2,");
     assertThat(folder.resolve("best.conf")).content().startsWith("# Trial 2 ");

@@ -2,17 +2,19 @@ package org.estafette.training.sweep;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.estafette.training.plan.Measure;
+import org.estafette.training.sweep.ExperimentDesign.Cell;
 import org.hipparchus.distribution.continuous.TDistribution;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +42,7 @@ public record Comparison(ExperimentDesign design, Measure goal, int seeds, List<
    */
   public record Row(
       @Nullable Integer rank,
-      ExperimentDesign.Cell cell,
+      Cell cell,
       @Nullable Double mean,
       @Nullable Double difference,
       @Nullable Double margin,
@@ -48,115 +50,74 @@ public record Comparison(ExperimentDesign design, Measure goal, int seeds, List<
       String verdict,
       @JsonIgnore List<Trial> trials) {}
 
-  /** Compares the trials that have ended. */
+  /** Compares the trials that have ended, which must be in the order of their numbers. */
   public static Comparison of(ExperimentDesign design, Measure goal, List<Trial> trials) {
     int cells = design.cells().size();
-    List<List<Trial>> bySeed =
-        trials.stream()
-            .sorted(Comparator.comparingInt(Trial::number))
-            .collect(
-                Collectors.groupingBy(
-                    t -> (t.number() - 1) / cells, TreeMap::new, Collectors.toList()))
-            .values()
-            .stream()
-            .filter(seed -> seed.size() == cells)
-            .toList();
+    Map<Integer, List<Trial>> bySeed = new TreeMap<>();
+    trials.forEach(
+        t -> bySeed.computeIfAbsent((t.number() - 1) / cells, _ -> new ArrayList<>()).add(t));
+    bySeed.values().removeIf(seed -> seed.size() < cells);
     int seeds = bySeed.size();
     List<List<Trial>> byCell = new ArrayList<>();
-    IntStream.range(0, seeds == 0 ? 0 : cells)
-        .forEach(i -> byCell.add(bySeed.stream().map(seed -> seed.get(i)).toList()));
+    for (int i : IntStream.range(0, seeds == 0 ? 0 : cells).toArray()) {
+      byCell.add(bySeed.values().stream().map(seed -> seed.get(i)).toList());
+    }
     if (seeds > 1) {
-      byCell.sort(
-          Comparator.<List<Trial>>comparingInt(cell -> lost(cell, goal).size())
-              .thenComparingDouble(cell -> goal.signed(mean(results(cell, goal)))));
+      // A cell that lacks a result has the mean NaN, which comes last.
+      byCell.sort(Comparator.comparingDouble(cell -> goal.signed(mean(cell, t -> t.result(goal)))));
     }
-    double pairs = Math.max(1, cells * (cells - 1) / 2.0);
-    double t =
-        new TDistribution(Math.max(1, seeds - 1))
-            .inverseCumulativeProbability(1 - LEVEL / 2 / pairs);
-    boolean alone =
-        design.cells().stream().map(ExperimentDesign.Cell::variant).distinct().count() == 1;
+    double tail = LEVEL / Math.max(2, cells * (cells - 1));
+    double t = new TDistribution(Math.max(1, seeds - 1)).inverseCumulativeProbability(1 - tail);
+    boolean alone = design.cells().getFirst().variant().equals(design.cells().getLast().variant());
     Set<String> seen = new HashSet<>();
-    List<Row> leaders = new ArrayList<>();
-    List<Row> others = new ArrayList<>();
+    List<Row> rows = new ArrayList<>();
+    int leaders = 0;
     for (List<Trial> own : byCell) {
-      ExperimentDesign.Cell cell = design.cell(own.getFirst().number());
+      Cell cell = design.cell(own.getFirst().number());
       boolean leads = alone || seen.add(cell.variant());
-      (leads ? leaders : others)
-          .add(row(leads ? leaders.size() + 1 : null, cell, own, byCell.getFirst(), goal, t));
+      Row row = row(leads && seeds > 1 ? leaders + 1 : null, cell, own, byCell.getFirst(), goal, t);
+      rows.add(leads ? leaders++ : rows.size(), row);
     }
-    leaders.addAll(others);
-    return new Comparison(design, goal, seeds, List.copyOf(leaders));
+    return new Comparison(design, goal, seeds, List.copyOf(rows));
   }
 
   private static Row row(
       @Nullable Integer rank,
-      ExperimentDesign.Cell cell,
+      Cell cell,
       List<Trial> own,
       List<Trial> best,
       Measure goal,
       double t) {
-    List<Trial> lost = lost(own, goal);
     int n = own.size();
+    List<Trial.State> lost =
+        own.stream().filter(trial -> trial.result(goal) == null).map(Trial::state).toList();
     if (!lost.isEmpty()) {
-      String how =
-          lost.stream()
-              .map(trial -> trial.state().toString())
-              .distinct()
-              .collect(Collectors.joining(", "));
-      return new Row(
-          null,
-          cell,
-          null,
-          null,
-          null,
-          null,
-          "no result of " + lost.size() + " in " + n + " (" + how + ")",
-          own);
+      String verdict = "no result of " + lost.size() + " in " + n + " " + new TreeSet<>(lost);
+      return new Row(null, cell, null, null, null, null, verdict, own);
     }
-    double[] results = results(own, goal);
-    double mean = mean(results);
-    double seconds =
-        mean(own.stream().mapToDouble(trial -> Objects.requireNonNull(trial.seconds())).toArray());
+    double mean = mean(own, trial -> trial.result(goal));
+    double seconds = mean(own, Trial::seconds);
     if (n == 1 || own.equals(best)) {
-      return new Row(
-          n == 1 ? null : rank,
-          cell,
-          mean,
-          null,
-          null,
-          seconds,
-          n == 1 ? "one seed ranks nothing" : "best mean",
-          own);
+      String verdict = n == 1 ? "one seed ranks nothing" : "best mean";
+      return new Row(rank, cell, mean, null, null, seconds, verdict, own);
     }
-    double[] ofBest = results(best, goal);
-    double[] differences = IntStream.range(0, n).mapToDouble(i -> results[i] - ofBest[i]).toArray();
-    double difference = mean(differences);
-    double squares = Arrays.stream(differences).map(d -> (d - difference) * (d - difference)).sum();
+    double difference = mean - mean(best, trial -> trial.result(goal));
+    double squares = 0;
+    for (int i = 0; i < n; i++) {
+      double paired = orNaN(own.get(i).result(goal)) - orNaN(best.get(i).result(goal));
+      squares += (paired - difference) * (paired - difference);
+    }
     double margin = t * Math.sqrt(squares / (n - 1) / n);
-    return new Row(
-        rank,
-        cell,
-        mean,
-        difference,
-        margin,
-        seconds,
-        Math.abs(difference) > margin ? "worse" : "within chance",
-        own);
+    String verdict = Math.abs(difference) > margin ? "worse" : "within chance";
+    return new Row(rank, cell, mean, difference, margin, seconds, verdict, own);
   }
 
-  private static List<Trial> lost(List<Trial> trials, Measure goal) {
-    return trials.stream().filter(trial -> trial.result(goal) == null).toList();
+  private static double mean(List<Trial> trials, Function<Trial, @Nullable Double> figure) {
+    return trials.stream().mapToDouble(t -> orNaN(figure.apply(t))).sum() / trials.size();
   }
 
-  private static double[] results(List<Trial> trials, Measure goal) {
-    return trials.stream()
-        .mapToDouble(t -> Objects.requireNonNullElse(t.result(goal), Double.NaN))
-        .toArray();
-  }
-
-  private static double mean(double[] values) {
-    return Arrays.stream(values).sum() / values.length;
+  private static double orNaN(@Nullable Double figure) {
+    return figure == null ? Double.NaN : figure;
   }
 
   /** The cells that stand for their variants; all cells if there is only one variant. */
@@ -181,13 +142,10 @@ public record Comparison(ExperimentDesign design, Measure goal, int seeds, List<
       design.gridKeys().forEach(key -> cells.add(row.cell().grid().getOrDefault(key, "")));
       cells.add(row.verdict());
       List<String> forms = List.of("%.4f", "%+.4f", "±%.4f", "%,.1f");
-      List<@Nullable Double> figures =
-          Arrays.asList(row.mean(), row.difference(), row.margin(), row.seconds());
-      for (int i = 0; i < forms.size(); i++) {
-        cells.add(
-            figures.get(i) == null
-                ? ""
-                : String.format(Locale.ROOT, exact ? "%s" : forms.get(i), figures.get(i)));
+      @Nullable Double[] figures = {row.mean(), row.difference(), row.margin(), row.seconds()};
+      for (int i = 0; i < figures.length; i++) {
+        String form = exact ? "%s" : forms.get(i);
+        cells.add(figures[i] == null ? "" : String.format(Locale.ROOT, form, figures[i]));
       }
       table.add(cells);
     }
@@ -196,11 +154,8 @@ public record Comparison(ExperimentDesign design, Measure goal, int seeds, List<
 
   /** How to read the table. */
   public String describe() {
-    return "Means over "
-        + seeds
-        + (seeds == 1 ? " seed." : " seeds. The margins are paired, and hold together at 95 %.")
-        + (seeds > 1 && rows.size() > leaders().size()
-            ? " They allow for picking the best cells."
-            : "");
+    return seeds == 1
+        ? "Results of one seed."
+        : "Means over " + seeds + " seeds. The margins are paired, and hold for all pairs at 95 %.";
   }
 }

@@ -1,7 +1,6 @@
 package org.estafette.training.sweep;
 
 import java.util.ArrayList;
-import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.function.Uncheck;
 import org.estafette.training.plan.Measure;
@@ -27,6 +24,9 @@ record Curves(SweepFolder folder) {
   /** What a figure can have on its x axis. */
   static final List<String> AXES = List.of("time", "steps", "tokens");
 
+  private static final String COLUMNS =
+      ",seconds,steps,tokens,train_loss,validation_loss,validation_accuracy,score,validated_tokens\n";
+
   /** More bands could not be told apart. */
   private static final int MOST_BANDS = 8;
 
@@ -36,37 +36,22 @@ record Curves(SweepFolder folder) {
 
   /** A row for each point of each trial that has run. */
   String csv(Design design, List<Trial> trials) {
-    List<String> heads = Standings.heads(design);
-    heads.addAll(
-        List.of(
-            "seconds",
-            "steps",
-            "tokens",
-            "train_loss",
-            "validation_loss",
-            "validation_accuracy",
-            "score",
-            "validated_tokens"));
-    StringBuilder csv = new StringBuilder(SweepReport.line(heads));
+    StringBuilder csv =
+        new StringBuilder(SweepReport.line(Standings.heads(design)).strip() + COLUMNS);
     for (Trial trial : trials) {
-      String start = SweepReport.line(Standings.start(design, trial)).replace('\n', ',');
+      String start = SweepReport.line(Standings.start(design, trial)).strip();
       for (Metric.ProgressPoint p : of(trial)) {
-        csv.append(start)
-            .append(
-                Stream.<@Nullable Number>of(
-                        p.seconds(),
-                        p.localSteps(),
-                        p.tokens(),
-                        p.trainLoss(),
-                        p.validationLoss(),
-                        p.validationAccuracy(),
-                        result(p, Measure.SCORE),
-                        p.hasValidation() ? p.tokensOfValidation() : null)
-                    .map(n -> n == null || Double.isNaN(n.doubleValue()) ? "" : n.toString())
-                    .collect(Collectors.joining(",", "", "\n")));
+        csv.append(start + "," + p.seconds() + "," + p.localSteps() + "," + p.tokens());
+        csv.append(cell(p.trainLoss()));
+        Stream.of(Measure.values()).forEach(measure -> csv.append(cell(result(p, measure))));
+        csv.append(p.hasValidation() ? "," + p.tokensOfValidation() + "\n" : ",\n");
       }
     }
     return csv.toString();
+  }
+
+  private static String cell(@Nullable Double value) {
+    return value == null || value.isNaN() ? "," : "," + value;
   }
 
   private static @Nullable Double result(Metric.ProgressPoint p, Measure measure) {
@@ -96,20 +81,17 @@ record Curves(SweepFolder folder) {
     }
     List<Chart.Series> series = new ArrayList<>();
     bands.forEach((name, seeds) -> {
-      // A seed without a value makes all three NaN, so a band ends where its first seed does.
-      List<DoubleSummaryStatistics> spread =
-          at.stream()
-              .map(x -> seeds.stream().mapToDouble(seed -> between(seed, x)).summaryStatistics())
-              .toList();
-      Function<Function<DoubleSummaryStatistics, Double>, List<@Nullable Double>> line =
-          figure -> new ArrayList<>(spread.stream().map(figure).toList());
-      series.add(
+      var band =
           new Chart.Series(
-              name,
-              line.apply(s -> s.getAverage()),
-              Chart.Mark.LINE,
-              line.apply(s -> s.getMin()),
-              line.apply(s -> s.getMax())));
+              name, new ArrayList<>(), Chart.Mark.LINE, new ArrayList<>(), new ArrayList<>());
+      for (double x : at) {
+        // A seed without a value makes all three NaN, so a band ends with its shortest seed.
+        var values = seeds.stream().mapToDouble(seed -> between(seed, x)).summaryStatistics();
+        band.y().add(values.getAverage());
+        band.low().add(values.getMin());
+        band.high().add(values.getMax());
+      }
+      series.add(band);
     });
     return new Chart(
         Chart.Axis.of(axis.equals("time") ? "seconds" : axis + " of all workers", false),

@@ -26,6 +26,7 @@ import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
+import org.estafette.training.sweep.ExperimentDesign.Cell;
 
 /** Reads the block {@code experiment} of a configuration. */
 public record ExperimentFile(Path file, Config block) {
@@ -45,32 +46,17 @@ public record ExperimentFile(Path file, Config block) {
    * @throws ConfigException if the block is malformed
    */
   public ExperimentDesign design(long firstSeed) throws IOException {
-    block
-        .root()
-        .forEach((key, value) ->
-            require(
-                KEYS.contains(key),
-                value,
-                "unknown key experiment." + key,
-                "one of " + String.join(", ", KEYS)));
+    for (String key : block.root().keySet()) {
+      require(KEYS.contains(key), block.root(), "unknown key experiment." + key, "one of " + KEYS);
+    }
     Config all =
         block.withFallback(
             ConfigFactory.parseString("variants {}, grid {}, seeds = 5, against = time"));
-    String seeds = text(all.getValue("seeds"));
-    require(
-        seeds.matches("[1-9][0-9]{0,3}"),
-        all.getValue("seeds"),
-        "experiment.seeds = " + seeds,
-        "their number, 1 … 9999");
-    String against = text(all.getValue("against"));
-    require(
-        Curves.AXES.contains(against),
-        all.getValue("against"),
-        "experiment.against = " + against,
-        "time, steps or tokens");
+    int seeds = Integer.parseInt(word(all, "seeds", "[1-9][0-9]{0,3}", "their number, 1 … 9999"));
+    String against = word(all, "against", String.join("|", Curves.AXES), "time, steps or tokens");
     ConfigObject variants = section(all.getValue("variants"), "experiment.variants").root();
-    List<ExperimentDesign.Cell> cells = new ArrayList<>();
-    int most = Budget.MAX_TRIALS / Integer.parseInt(seeds);
+    List<Cell> cells = new ArrayList<>();
+    int most = Budget.MAX_TRIALS / seeds;
     for (String name : variants.isEmpty() ? List.of("base") : inOrder(variants)) {
       Config own =
           section(variants.getOrDefault(name, ConfigFactory.empty().root()), "the variant " + name);
@@ -80,24 +66,22 @@ public record ExperimentFile(Path file, Config block) {
       if (own.hasPath("grid")) {
         grid.putAll(keys(own.getValue("grid"), "the grid of " + name));
       }
-      grid.forEach((key, value) ->
-          require(
-              !keys.containsKey(key),
-              value,
-              name + " sets " + key + " and has it in its grid",
-              "only one of the two"));
+      List<String> twice = grid.keySet().stream().filter(keys::containsKey).toList();
+      require(
+          twice.isEmpty(), own.root(), name + " sets and lists " + twice, "only one of the two");
       Map<String, String> fixed = new TreeMap<>();
       keys.forEach((key, value) -> fixed.put(key, text(value)));
-      points(grid)
-          .limit(most + 1L)
-          .forEach(point -> cells.add(new ExperimentDesign.Cell(name, fixed, point)));
+      points(grid).limit(most + 1L).forEach(point -> cells.add(new Cell(name, fixed, point)));
       require(
-          cells.size() <= most,
-          block.root(),
-          "too many trials",
-          "at most " + Budget.MAX_TRIALS + ", so use fewer values or seeds");
+          cells.size() <= most, block.root(), "too many trials", "at most " + Budget.MAX_TRIALS);
     }
-    return new ExperimentDesign(cells, firstSeed, Integer.parseInt(seeds), against);
+    return new ExperimentDesign(cells, firstSeed, seeds, against);
+  }
+
+  private static String word(Config all, String key, String form, String expected) {
+    String word = text(all.getValue(key));
+    require(word.matches(form), all.getValue(key), "experiment." + key + " = " + word, expected);
+    return word;
   }
 
   /** Every combination of the lists' values. */
@@ -132,12 +116,8 @@ public record ExperimentFile(Path file, Config block) {
     Stream.of(own.withOnlyPath("estafette"), own.withoutPath("estafette").atKey("estafette"))
         .flatMap(tree -> Settings.of(tree, Source.USER).all())
         .forEach(setting -> keys.put(setting.key(), setting.value()));
-    require(
-        !keys.containsKey("seed"),
-        value,
-        what + " has a seed",
-        "none, as all share theirs: experiment.seeds is their number, and estafette.seed the"
-            + " first");
+    String expected = "none: experiment.seeds is their number, and estafette.seed the first";
+    require(!keys.containsKey("seed"), value, what + " has a seed", expected);
     return keys;
   }
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.training.record.Chart;
 import org.estafette.training.record.ChartImage;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
@@ -67,14 +68,10 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
       RunFolder.replace(page(), SweepPage.html(folder.path(), plan, standings));
       return;
     }
-    write(
-        "table.csv",
-        comparison.table(true).stream().map(SweepReport::line).collect(Collectors.joining()));
-    write(
-        "figure.svg",
-        ChartImage.svg(
-            SweepPage.caption(comparison),
-            curves.chart(comparison, comparison.design().against())));
+    Stream<String> rows = comparison.table(true).stream().map(SweepReport::line);
+    write("table.csv", rows.collect(Collectors.joining()));
+    Chart chart = curves.chart(comparison, comparison.design().against());
+    write("figure.svg", ChartImage.svg(SweepPage.caption(comparison), chart));
     RunFolder.replace(page(), SweepPage.html(this, comparison));
   }
 
@@ -87,19 +84,17 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
     Map<String, Object> all = new LinkedHashMap<>();
     all.put("metric", plan.metric());
     all.put("trials", standings.trials().size());
-    comparison()
-        .ifPresentOrElse(
-            comparison -> {
-              all.put("seeds", comparison.seeds());
-              all.put("rows", comparison.rows());
-            },
-            () -> {
-              Map<String, String> ranges = new LinkedHashMap<>();
-              plan.space().ranges().forEach(range -> ranges.put(range.key(), range.describe()));
-              all.put("ranges", ranges);
-              standings.best().ifPresent(best -> all.put("best", best));
-              standings.tunability().ifPresent(figures -> all.put("tunability", figures));
-            });
+    Comparison comparison = comparison().orElse(null);
+    if (comparison != null) {
+      all.put("seeds", comparison.seeds());
+      all.put("rows", comparison.rows());
+    } else {
+      Map<String, String> ranges = new LinkedHashMap<>();
+      plan.space().ranges().forEach(range -> ranges.put(range.key(), range.describe()));
+      all.put("ranges", ranges);
+      standings.best().ifPresent(best -> all.put("best", best));
+      standings.tunability().ifPresent(figures -> all.put("tunability", figures));
+    }
     return Json.LINES.writerWithDefaultPrettyPrinter().writeValueAsString(all);
   }
 

@@ -69,7 +69,7 @@ final class ComparisonTest {
   void aDivergedSeedShouldNotFlatterItsVariant() {
     Comparison comparison = compare(Measure.LOSS, "ab", 1, 2, LOST, 2, 1, 2);
     assertThat(lines(comparison))
-        .containsExactly("1 b best mean", "null a no result of 1 in 3 (diverged)");
+        .containsExactly("1 b best mean", "null a no result of 1 in 3 [diverged]");
     assertThat(comparison.rows().getLast().mean()).isNull();
   }
 
