@@ -7,5 +7,7 @@ public enum Ending {
   /** A newer message on the same edge replaced it. */
   SUPERSEDED,
   /** It was read but not averaged: parameters sent on request, or a repeated request. */
-  HEARD
+  HEARD,
+  /** It was dropped, because its receiver is left out of the graph. */
+  LEFT_OUT
 }

@@ -144,6 +144,7 @@ public final class HistoryChecker {
       case HistoryEvent.Withdrawn f -> withdrawn.add(f);
       case HistoryEvent.Serving f -> serving(f);
       case HistoryEvent.ServerGone f -> serving = false;
+      case PeerEvent _ -> {}
     }
   }
 

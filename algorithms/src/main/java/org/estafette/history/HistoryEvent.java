@@ -4,8 +4,21 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.data.StepNumbers;
 
-/** Something that happened to a push, or to the server. Times are seconds since the run began. */
-public sealed interface HistoryEvent {
+/**
+ * Something that happened to a push or to the server, or else a {@link PeerEvent}. Times are
+ * seconds since the run began.
+ */
+public sealed interface HistoryEvent
+    permits HistoryEvent.Sent,
+        HistoryEvent.Duplicated,
+        HistoryEvent.Lost,
+        HistoryEvent.Received,
+        HistoryEvent.Applied,
+        HistoryEvent.Withdrawn,
+        HistoryEvent.Refused,
+        HistoryEvent.Serving,
+        HistoryEvent.ServerGone,
+        PeerEvent {
   /** The time of the event. */
   double at();
 

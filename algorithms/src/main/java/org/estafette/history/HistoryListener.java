@@ -6,6 +6,8 @@ import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.peer.LedgerEntry;
+import org.estafette.algorithm.peer.PeerObserver;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -28,6 +30,9 @@ public interface HistoryListener {
   /** An update reaches a participant's mailbox. */
   default void received(double at, PeerId by, int incarnation, Update update) {}
 
+  /** An update has reached a worker's queue, which has refused or replaced it unread. */
+  default void receivedUnread(double at, PeerId by, int incarnation, Header update) {}
+
   /** A neighbour's update was averaged or superseded. */
   default void ended(double at, PeerId by, Header update, Ending ending) {}
 
@@ -45,4 +50,20 @@ public interface HistoryListener {
 
   /** A participant has died, with its unsaved state and the updates in its mailbox. */
   default void died(double at, PeerId who, int incarnation) {}
+
+  /** A worker without a server dies or stops, while so many updates wait in it. */
+  default void stopped(double at, PeerId who, int incarnation, int held) {}
+
+  /** The coordinator of a run without a server has changed its count. */
+  default void entered(double at, LedgerEntry entry) {}
+
+  /** The observer that a worker without a server must have. */
+  default PeerObserver observer(PeerId who) {
+    return new PeerObserver() {};
+  }
+
+  /** The listener that takes this one's place in a run without a server. */
+  default HistoryListener ofPeers() {
+    return this;
+  }
 }

@@ -2,8 +2,10 @@ package org.estafette.history;
 
 import java.util.Arrays;
 import org.estafette.algorithm.Outline;
+import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.estafette.memory.Pages;
 import org.estafette.memory.ReadableVector;
@@ -31,11 +33,21 @@ public final class VectorDigest {
     return hash;
   }
 
+  /** Hashes a vector as it arrives, which is with zeros after a prefix. */
+  static long ofSent(Lease values) {
+    return of(
+        values.vector(), values instanceof PrefixLease prefix ? prefix.elements() : Long.MAX_VALUE);
+  }
+
   /** Hashes a vector. */
   public static long of(ReadableVector v) {
+    return of(v, v.length());
+  }
+
+  private static long of(ReadableVector v, long prefix) {
     long hash = 0xCBF29CE484222325L;
     for (long i = 0; i < v.length(); i++) {
-      long bits = Double.doubleToLongBits(v.get(i));
+      long bits = i < prefix ? Double.doubleToLongBits(v.get(i)) : 0;
       hash = (hash ^ bits) * 0x100000001B3L;
       hash = (hash ^ (bits >>> 32)) * 0x100000001B3L;
     }

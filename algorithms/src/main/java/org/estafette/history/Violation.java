@@ -16,14 +16,20 @@ public record Violation(Guarantee guarantee, double at, String detail) {
     APPLIED_ONLY_WHAT_CAME,
     /** An applied update is bit-identical to the one that was sent. */
     UNALTERED,
-    /** Versions increase by one, except when a server resumes from a saved state. */
+    /**
+     * Versions increase by one, except when a server resumes from a saved state. Between workers,
+     * rounds never go back.
+     */
     VERSIONS_INCREASE,
     /**
      * Only one server accepts pushes at a time, and only those of its own generation; each
      * successor has a higher generation.
      */
     ONE_EPOCH_ACCEPTS,
-    /** Every push was applied, refused with a reason, lost with a reason, or is in flight. */
+    /**
+     * Every push or message was applied, refused with a reason, lost with a reason, or is in
+     * flight.
+     */
     ACCOUNTED_FOR,
     /** The parameters equal a replay of the applied pushes or the averaged messages. */
     PARAMETERS_ARE_THE_REPLAY,
@@ -54,6 +60,13 @@ public record Violation(Guarantee guarantee, double at, String detail) {
      * By epochs: no step or part of one is in the model twice, so no sample is used more often than
      * asked.
      */
-    EACH_STEP_ONCE
+    EACH_STEP_ONCE,
+    /**
+     * Without a server: a run that goes back to a mean, or resumes from one, counts just its
+     * samples.
+     */
+    MEAN_HAS_ITS_SAMPLES,
+    /** Without a server: the model of a finished run has all its samples. */
+    NO_SAMPLE_MISSING
   }
 }

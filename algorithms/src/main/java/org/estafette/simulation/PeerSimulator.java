@@ -183,9 +183,15 @@ public final class PeerSimulator extends Simulator<Peer> {
     return nodes.stream().filter(n -> n.live).map(n -> n.setup().participant()).toList();
   }
 
-  /** Messages that this worker holds, in its mailbox or for a later round. */
-  public int held(int slot) {
-    return live(slot) ? nodes.get(slot).mailbox().size() + peer(slot).waiting() : 0;
+  @Override
+  void stopping(SimulatedNode<Peer> node) {
+    if (node.setup != null) {
+      history.stopped(
+          now,
+          node.id,
+          node.incarnation,
+          node.mailbox().size() + node.setup().participant().waiting());
+    }
   }
 
   /** Whether all live workers have finished their rounds. */

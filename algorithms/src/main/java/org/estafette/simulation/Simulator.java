@@ -299,6 +299,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       return;
     }
     history.died(now, node.id, node.incarnation);
+    stopping(node);
     node.die();
     if (network.lines != null) {
       network.lines.died(now, who);
@@ -312,6 +313,9 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       schedule(now + downtime, node.id, 0, new ScheduledEvent.Rebirth());
     }
   }
+
+  /** A participant is about to die, or to be closed with the simulation. */
+  void stopping(SimulatedNode<P> node) {}
 
   /** Tells the server, or the other workers if there is none, once the death is detected. */
   final void announceDeath() {
@@ -407,6 +411,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     }
     for (SimulatedNode<P> n : nodes) {
       if (n.live) {
+        stopping(n);
         n.die();
         participant(n).close();
       }

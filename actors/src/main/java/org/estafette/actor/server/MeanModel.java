@@ -415,8 +415,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    driver.coordinator().resize(setup.budget().steps(tokens));
-    driver.assignToIdle();
+    driver.resize(setup.budget().steps(tokens));
   }
 
   @Override

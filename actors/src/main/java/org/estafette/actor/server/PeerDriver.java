@@ -302,9 +302,9 @@ final class PeerDriver {
     return ledger.coordinator();
   }
 
-  /** Gives the samples that have become available to the workers without a round. */
-  void assignToIdle() {
-    ledger.assignToIdle(now());
+  /** See {@link PeerLedger#resize}. */
+  void resize(long batches) {
+    ledger.resize(batches, now());
   }
 
   /** See {@link ModelSource#loops}. */
@@ -336,8 +336,7 @@ final class PeerDriver {
   private final class OfScripts implements LoopLedger {
     @Override
     public void open(Loop loop) {
-      coordinator().open(loop);
-      assignToIdle();
+      ledger.open(loop, now());
     }
 
     @Override

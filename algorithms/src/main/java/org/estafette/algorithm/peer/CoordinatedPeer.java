@@ -155,6 +155,13 @@ public final class CoordinatedPeer implements Peer {
     this.reports = reports;
   }
 
+  /** Shows that observer what it does from now on, if it has a mailbox. */
+  public void observedBy(PeerObserver observer) {
+    if (peer instanceof PeerWorker worker) {
+      worker.observedBy(observer);
+    }
+  }
+
   @Override
   public void on(Event event, Effects effects) {
     if (leftOut) {
@@ -281,7 +288,11 @@ public final class CoordinatedPeer implements Peer {
         e.delta().close();
         effects.setTimer(TRIAL, Math.max(SHORTEST_PAUSE_SECONDS, STEPS_BETWEEN_TRIALS * step));
       }
-      case Event.Received(Update update, double _) -> update.discard();
+      case Event.Received(Update update, double _) -> {
+        effects.ended(update.header(), Ending.LEFT_OUT);
+        update.discard();
+      }
+      case Event.Rejected e -> effects.ended(e.header(), Ending.LEFT_OUT);
       default -> {}
     }
   }

@@ -81,6 +81,10 @@ final class ModelHolders {
    * @param sequence the messages of its worker with a higher number hold its work
    */
   record Counted(Holder by, long round, long sequence, int shard, Samples samples, long tokens) {
+    LedgerEntry.Round entry() {
+      return new LedgerEntry.Round(by.id.slot(), round, shard, samples.first(), samples.count());
+    }
+
     private boolean isIn(long[] heard) {
       return by.index < heard.length && heard[by.index] > by.stamp(sequence);
     }

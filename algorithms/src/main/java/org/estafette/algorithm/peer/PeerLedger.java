@@ -16,6 +16,8 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.coordinator.RunCoordinator;
+import org.estafette.algorithm.ledger.Loop;
+import org.estafette.algorithm.ledger.Range;
 import org.estafette.algorithm.ledger.Samples;
 import org.estafette.algorithm.peer.ModelHolders.Counted;
 import org.estafette.algorithm.server.OpenSamples;
@@ -37,6 +39,9 @@ public final class PeerLedger {
 
     /** Records a decision, such as a round that counts or is withdrawn. */
     void decided(Decision decision);
+
+    /** Records a change of the count, for a history. */
+    default void entered(LedgerEntry entry) {}
 
     /** The worker may go. */
     void release(PeerId worker);
@@ -87,6 +92,9 @@ public final class PeerLedger {
   /** See {@link #allGo()}. */
   private boolean allGo;
 
+  /** No sample from this one on has been handed out, unless they are dealt in stretches. */
+  private long reach;
+
   /** The rounds since a mean was begun; null if none is being taken. */
   private @Nullable List<Decision.Mixed> meanwhile;
 
@@ -125,12 +133,40 @@ public final class PeerLedger {
     holders.clear();
     lost.clear();
     lost.addAll(inMean.lost());
-    coordinator.restore(
-        inMean.steps(),
-        inMean.samples(),
-        OpenSamples.ranges(inMean.open(), coordinator.batch()),
-        0);
+    List<Range> open = OpenSamples.ranges(inMean.open(), coordinator.batch());
+    coordinator.restore(inMean.steps(), inMean.samples(), open, 0);
+    int shards = coordinator.sharesData() ? coordinator.ledger().shards() : 0;
+    workers.entered(
+        new LedgerEntry.Restored(rounds, inMean.samples(), open, coordinator.batch(), shards));
+    reach =
+        Math.max(
+            coordinator.totalSamples(),
+            inMean.samples() + open.stream().mapToLong(Range::count).sum());
     ahead.ifPresent(a -> a.restore(inMean));
+    enterIfFinished();
+  }
+
+  private void enterIfFinished() {
+    if (coordinator.finished()) {
+      long total = coordinator.totalSamples();
+      boolean inOrder =
+          coordinator.sharesData() && !coordinator.ledger().endless() && reach <= total;
+      workers.entered(new LedgerEntry.Finished(total, inOrder));
+    }
+  }
+
+  /** Goes on with that loop of the scripts. */
+  public void open(Loop loop, double at) {
+    coordinator.open(loop);
+    workers.entered(new LedgerEntry.Skipped(loop.start() * Loop.UNITS));
+    assignToIdle(at);
+  }
+
+  /** Gives the run another length, in batches. */
+  public void resize(long batches, double at) {
+    coordinator.resize(batches);
+    reach = Math.max(reach, coordinator.totalSamples());
+    assignToIdle(at);
   }
 
   /** See {@link PeerMembership#enter}. */
@@ -209,14 +245,17 @@ public final class PeerLedger {
       rounds++;
       allGo = false;
       tokens += counted;
-      holders.counted(
+      Counted entry =
           new Counted(
               holders.add(worker),
               round.round(),
               receipt.sequence(),
               assigned.shard(),
               done,
-              counted));
+              counted);
+      holders.counted(entry);
+      workers.entered(new LedgerEntry.Counted(entry.entry()));
+      enterIfFinished();
       if (meanwhile != null) {
         meanwhile.add(round);
       } else if (holders.all().size() == members.size()) {
@@ -357,6 +396,7 @@ public final class PeerLedger {
 
   private void withdraw(PeerId author, List<Counted> gone) {
     gone.forEach(round -> coordinator.withdraw(round.shard(), round.samples()));
+    gone.forEach(round -> workers.entered(new LedgerEntry.Withdrawn(round.entry())));
     long theirTokens = sum(gone, Counted::tokens);
     tokens -= theirTokens;
     workers.decided(
@@ -407,6 +447,8 @@ public final class PeerLedger {
               ahead.map(a -> a.open(missing)).orElse(List.of()),
               Set.copyOf(lost),
               ahead.map(RoundsAhead::irregular).orElse(0L));
+      workers.entered(
+          new LedgerEntry.Mean(inMean.rounds(), missing.stream().map(Counted::entry).toList()));
     }
     return inMean;
   }

@@ -148,6 +148,7 @@ final class RoundsAhead {
     if (nobodyCanTakeTheRest(worker)) {
       int shard = ledger.earliest(new Choice(coordinator.totalSamples(), false, false));
       if (shard >= 0) {
+        workers.entered(new LedgerEntry.Repeated(shard, ledger.next(shard) / ledger.batch()));
         coordinator.completeBatch(shard);
       }
     }

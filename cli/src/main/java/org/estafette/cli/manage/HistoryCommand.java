@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.RunFailedException;
+import org.estafette.history.PeerHistoryChecker;
 import org.estafette.history.Violation;
 import org.estafette.training.history.CombinedHistory;
 import org.estafette.training.history.DamagedHistoryException;
@@ -36,9 +37,10 @@ public final class HistoryCommand implements Callable<Integer> {
   @Command(
       name = "check",
       description = {
-        "Reads the histories of all processes of a run and checks Estafette's invariants:"
-            + " each push applied at most once and unaltered, consecutive versions, one"
-            + " accepting server, and every push accounted for.",
+        "Reads the histories of all processes of a run and checks Estafette's invariants: each push"
+            + " applied at most once and unaltered, consecutive versions, one accepting server, and"
+            + " every push accounted for. Without a server: each message averaged at most once,"
+            + " unaltered and along an edge, and each sample counted once.",
       },
       mixinStandardHelpOptions = true,
       footer = {
@@ -83,15 +85,19 @@ public final class HistoryCommand implements Callable<Integer> {
           v.files(),
           v.killed() == 0 ? "" : ", of which " + v.killed() + " are unfinished",
           v.torn() == 0 ? "" : ", and " + v.torn() + " end in a truncated line");
-      out.printf(Locale.ROOT, "  servers    %,d, one after the other%n", v.servers());
-      out.printf(
-          Locale.ROOT,
-          "  pushes     %,d: %,d applied, %,d refused, %,d lost with a reason, %,d in flight%n",
-          v.pushes(),
-          v.applied(),
-          v.refused(),
-          v.lost(),
-          v.inFlight());
+      if (v.peers() instanceof PeerHistoryChecker.Counts peers) {
+        print(peers, out);
+      } else {
+        out.printf(Locale.ROOT, "  servers    %,d, one after the other%n", v.servers());
+        out.printf(
+            Locale.ROOT,
+            "  pushes     %,d: %,d applied, %,d refused, %,d lost with a reason, %,d in flight%n",
+            v.pushes(),
+            v.applied(),
+            v.refused(),
+            v.lost(),
+            v.inFlight());
+      }
       if (v.inferred() > 0) {
         out.printf(
             Locale.ROOT, "             %,d arrived without a record of being sent%n", v.inferred());
@@ -112,6 +118,29 @@ public final class HistoryCommand implements Callable<Integer> {
           v.violations().isEmpty() ? "none" : v.violations().size());
     }
 
+    private static void print(PeerHistoryChecker.Counts peers, PrintStream out) {
+      PeerHistoryChecker.Rounds r = peers.rounds();
+      PeerHistoryChecker.Messages m = peers.messages();
+      out.printf(Locale.ROOT, "  graphs     %,d, one after the other%n", peers.graphs());
+      out.printf(
+          Locale.ROOT,
+          "  rounds     %,d counted, %,d withdrawn, %,d returns to a mean%n",
+          r.counted(),
+          r.withdrawn(),
+          r.returns());
+      out.printf(
+          Locale.ROOT,
+          "  messages   %,d: %,d averaged, %,d superseded, %,d only read, %,d refused, %,d lost,"
+              + " %,d in flight%n",
+          m.sent(),
+          m.averaged(),
+          m.superseded(),
+          m.heard(),
+          m.refused(),
+          m.lost(),
+          m.inFlight());
+    }
+
     private static Map<String, Object> verdict(CombinedHistory.Verdict v) {
       Map<String, Object> o = new LinkedHashMap<>();
       o.put("files", v.files());
@@ -124,6 +153,14 @@ public final class HistoryCommand implements Callable<Integer> {
       o.put("lost", v.lost());
       o.put("under_way", v.inFlight());
       o.put("sendings_inferred", v.inferred());
+      if (v.peers() instanceof PeerHistoryChecker.Counts peers) {
+        o.put("superseded", peers.messages().superseded());
+        o.put("only_read", peers.messages().heard());
+        o.put("graphs", peers.graphs());
+        o.put("rounds", peers.rounds().counted());
+        o.put("rounds_withdrawn", peers.rounds().withdrawn());
+        o.put("returns_to_mean", peers.rounds().returns());
+      }
       if (v.steps().trained() > 0) {
         o.put("steps", v.steps().trained());
         o.put("steps_open", v.steps().open());

@@ -227,7 +227,7 @@ public final class SimulateCommand implements Callable<Integer> {
   /** Null if none is recorded. */
   private @Nullable SimulatedHistory history(RunFolder folder, RunParts parts, PrintStream out) {
     RunConfig config = parts.config();
-    if (!config.output().history().record() || config.withoutServer()) {
+    if (!config.output().history().record() || options.resume && config.withoutServer()) {
       return null;
     }
     if (options.resume) {

@@ -19,7 +19,6 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.fault.FaultEvent;
 import org.estafette.lab.history.peer.PeerChecker;
 import org.estafette.lab.history.peer.PeerHistory;
-import org.estafette.lab.history.peer.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
@@ -76,7 +75,7 @@ public final class PeerChaosRun {
   }
 
   private Verdict verdict() {
-    Map<WorkerIncarnation, Integer> held = new HashMap<>();
+
     boolean finished;
     double loss;
     PeerSimulator simulator =
@@ -96,23 +95,16 @@ public final class PeerChaosRun {
       simulator.run(simulator.now() + DRAIN_SECONDS, () -> false);
       finished = simulator.finished();
       loss = loss(simulator.mean());
-      for (int slot = 0; slot < run.network().workers(); slot++) {
-        if (simulator.live(slot)) {
-          held.put(
-              new WorkerIncarnation(PeerId.worker(slot), simulator.incarnation(slot)),
-              simulator.held(slot));
-        }
-      }
+
     } finally {
       trainers.values().forEach(LocalTrainer::close);
     }
     PeerChecker.Result result =
         PeerChecker.check(
-            history.events(),
+            history,
             new PeerChecker.Run(
                 run.kind().invariant(),
                 who -> replica(who.id().slot(), who.incarnation()),
-                held,
                 run.stableFrom()));
     return new Verdict(
         run.seed(),

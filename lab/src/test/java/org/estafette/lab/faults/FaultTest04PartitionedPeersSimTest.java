@@ -12,8 +12,8 @@ import org.estafette.algorithm.peer.relay.RelaySgd;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultPlan;
+import org.estafette.history.PeerEvent;
 import org.estafette.lab.history.peer.Invariant;
-import org.estafette.lab.history.peer.PeerHistoryEvent;
 import org.estafette.memory.Precision;
 import org.estafette.methods.peer.gossip.AsyncPushSum;
 import org.estafette.methods.peer.gossip.PushSum;
@@ -83,7 +83,7 @@ class FaultTest04PartitionedPeersSimTest {
                 ServerRig.plan(seed, ServerRig.at(0, new Fault.Lose(probability, 80)));
             PeerRig.Outcome relay =
                 relay(PeerPlan.Pace.SYNCHRONOUS).run(PeerRig.network(faults)).good();
-            assertThat(relay.count(PeerHistoryEvent.Lost.class)).isPositive();
+            assertThat(relay.count(PeerEvent.Lost.class)).isPositive();
             relay.around(3, 1e-4);
             PeerRig sum =
                 new PeerRig(

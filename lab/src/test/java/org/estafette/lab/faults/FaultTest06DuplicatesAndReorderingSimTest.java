@@ -14,8 +14,8 @@ import org.estafette.algorithm.peer.relay.RelaySgd;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultPlan;
 import org.estafette.history.HistoryEvent;
+import org.estafette.history.PeerEvent;
 import org.estafette.lab.history.peer.Invariant;
-import org.estafette.lab.history.peer.PeerHistoryEvent;
 import org.estafette.memory.Precision;
 import org.estafette.methods.peer.gossip.D2;
 import org.estafette.methods.peer.gossip.DpSgd;
@@ -108,10 +108,10 @@ class FaultTest06DuplicatesAndReorderingSimTest {
           for (int i = 0; i < clean.size(); i++) {
             assertThat(run.parameters().get(i)).containsExactly(clean.get(i));
           }
-          assertThat(run.count(PeerHistoryEvent.Duplicated.class)).isPositive();
+          assertThat(run.count(PeerEvent.Duplicated.class)).isPositive();
           assertThat(run.refused().values().stream().mapToLong(n -> n).sum())
               .as("refused: %s", run.refused())
-              .isEqualTo(run.count(PeerHistoryEvent.Duplicated.class));
+              .isEqualTo(run.count(PeerEvent.Duplicated.class));
         });
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
@@ -22,12 +21,11 @@ import org.estafette.algorithm.peer.PeerWorker;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultPlan;
+import org.estafette.history.PeerEvent;
 import org.estafette.history.Violation;
 import org.estafette.lab.history.peer.Invariant;
 import org.estafette.lab.history.peer.PeerChecker;
 import org.estafette.lab.history.peer.PeerHistory;
-import org.estafette.lab.history.peer.PeerHistoryEvent;
-import org.estafette.lab.history.peer.WorkerIncarnation;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
@@ -64,7 +62,7 @@ record PeerRig(
       List<double[]> parameters,
       List<Integer> live,
       List<Decision> decisions,
-      List<PeerHistoryEvent> facts,
+      List<PeerEvent> facts,
       List<Violation> violations) {
     Outcome good() {
       assertThat(violations).isEmpty();
@@ -83,7 +81,7 @@ record PeerRig(
     }
 
     /** Number of events of that kind. */
-    long count(Class<? extends PeerHistoryEvent> kind) {
+    long count(Class<? extends PeerEvent> kind) {
       return facts.stream().filter(kind::isInstance).count();
     }
 
@@ -129,7 +127,7 @@ record PeerRig(
             rate);
     List<double[]> parameters = new ArrayList<>();
     List<Integer> live = new ArrayList<>();
-    Map<WorkerIncarnation, Integer> held = new HashMap<>();
+
     boolean finished;
     try (PeerSimulator simulator =
         new PeerSimulator(
@@ -154,19 +152,15 @@ record PeerRig(
         if (simulator.live(slot)) {
           live.add(slot);
           parameters.add(((Float64Vector) simulator.peer(slot).parameters()).toArray());
-          held.put(
-              new WorkerIncarnation(PeerId.worker(slot), simulator.incarnation(slot)),
-              simulator.held(slot));
         }
       }
     }
     assertThat(pool.outstanding()).as("vectors that were not released").isZero();
     PeerChecker.Result result =
         PeerChecker.check(
-            history.events(),
-            new PeerChecker.Run(invariant, who -> worker(who.incarnation()), held, stableFrom));
+            history, new PeerChecker.Run(invariant, who -> worker(who.incarnation()), stableFrom));
     return new Outcome(
-        finished, parameters, live, decisions, history.events(), result.violations());
+        finished, parameters, live, decisions, history.usualEvents(), result.violations());
   }
 
   private PeerWorker worker(int incarnation) {

@@ -26,7 +26,12 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedModelsTest;
 import org.estafette.format.model.PretrainedProvider;
+import org.estafette.history.Findings;
 import org.estafette.history.HistoryListener;
+import org.estafette.history.PeerEvent;
+import org.estafette.history.PeerHistoryChecker;
+import org.estafette.history.PeerRecorder;
+import org.estafette.history.Violation;
 import org.estafette.memory.FlatVector;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
@@ -168,6 +173,8 @@ final class PromisesTest {
     private final List<MarkingTrainer.Round> trained = new ArrayList<>();
     private final List<MarkingTrainer.Round> counted = new ArrayList<>();
 
+    private final List<PeerHistoryChecker.Part> history = new ArrayList<>();
+
     private @Nullable ServerState saved;
     private @Nullable SavedCounters counters;
 
@@ -190,6 +197,13 @@ final class PromisesTest {
           assertThat(parts.budget().byEpochs()).isEqualTo(byEpochs);
           runPart(parts, disturbed);
         }
+      }
+      Findings findings = new Findings();
+      PeerHistoryChecker.Counts counts = PeerHistoryChecker.check(history, findings);
+      assertThat(findings.violations()).isEmpty();
+      if (!history.isEmpty()) {
+        assertThat(findings.checked()).containsKey(Violation.Guarantee.NO_SAMPLE_MISSING);
+        assertThat(counts.messages().inFlight()).isZero();
       }
     }
 
@@ -281,13 +295,18 @@ final class PromisesTest {
       if (counters != null) {
         monitor.restoreCounters(counters);
       }
+      List<PeerEvent> events = new ArrayList<>();
+      boolean peers = parts.config().withoutServer();
+      if (peers) {
+        history.add(new PeerHistoryChecker.Part(history.size(), events, true, true));
+      }
       ServerState start = saved == null ? MarkingTrainer.zeros(parts) : saved;
       try (SimulatedRun run =
           new SimulatedRun(
               parts,
               monitor,
               null,
-              HistoryListener.NONE,
+              peers ? new PeerRecorder(events::add) : HistoryListener.NONE,
               start,
               () -> new MarkingTrainer(parts, trained))) {
         run.start();

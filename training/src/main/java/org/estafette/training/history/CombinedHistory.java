@@ -10,12 +10,17 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.estafette.history.Findings;
 import org.estafette.history.HistoryChecker;
 import org.estafette.history.HistoryEvent;
+import org.estafette.history.PeerEvent;
+import org.estafette.history.PeerHistoryChecker;
 import org.estafette.history.PushId;
 import org.estafette.history.Violation;
 import org.estafette.platform.Folders;
 import org.estafette.training.migration.Ledgers;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The histories of all processes of a run, combined. The clocks of different processes are not
@@ -29,6 +34,8 @@ import org.estafette.training.migration.Ledgers;
  * that never arrived is in flight if no newer one of its sender has arrived or if a server ended
  * meanwhile; otherwise it is missing. Senders without any file, for example on machines whose
  * folders were not given, are assumed to have sent what arrived.
+ *
+ * <p>What was recorded without a server goes to the {@link PeerHistoryChecker}.
  */
 public final class CombinedHistory {
   private final List<ProcessHistory> processes;
@@ -54,7 +61,8 @@ public final class CombinedHistory {
   }
 
   /**
-   * The result of the check.
+   * The result of the check. Without a server, a push is a message to a neighbour, which is applied
+   * by averaging it.
    *
    * @param files number of files read
    * @param killed files that were not closed
@@ -68,6 +76,7 @@ public final class CombinedHistory {
    * @param servers number of servers that accepted pushes, one after another
    * @param steps that are in the model
    * @param violations of Estafette's guarantees
+   * @param peers further counts of a run without a server; null if it had one
    */
   public record Verdict(
       int files,
@@ -81,7 +90,8 @@ public final class CombinedHistory {
       int inFlight,
       int servers,
       HistoryChecker.StepCount steps,
-      List<Violation> violations) {}
+      List<Violation> violations,
+      PeerHistoryChecker.@Nullable Counts peers) {}
 
   private CombinedHistory(List<ProcessHistory> processes) {
     this.processes = processes;
@@ -116,6 +126,10 @@ public final class CombinedHistory {
 
   /** Checks the history against Estafette's guarantees. */
   public Verdict check() {
+    return new CombinedHistory(processes).combine();
+  }
+
+  private Verdict combine() {
     Map<Sender, Long> newest = new HashMap<>();
     Map<Sender, Boolean> closed = new HashMap<>();
     List<HistoryEvent.Lost> lostBySenders = new ArrayList<>();
@@ -242,19 +256,25 @@ public final class CombinedHistory {
       refused += f instanceof HistoryEvent.Refused r && seen.containsKey(r.name()) ? 1 : 0;
       lost += f instanceof HistoryEvent.Lost ? 1 : 0;
     }
+    List<PeerHistoryChecker.Part> parts =
+        processes.stream().map(ProcessHistory::ofPeers).filter(p -> !p.events().isEmpty()).toList();
+    Findings findings = new Findings();
+    PeerHistoryChecker.Counts peers = PeerHistoryChecker.check(parts, findings);
+    PeerHistoryChecker.Messages messages = peers.messages();
     return new Verdict(
         processes.size(),
         (int) processes.stream().filter(p -> !p.closed()).count(),
         (int) processes.stream().filter(ProcessHistory::torn).count(),
-        seen.size(),
-        applied,
-        refused,
-        lost,
-        inferred,
-        inFlight.size(),
+        seen.size() + messages.sent(),
+        applied + messages.averaged(),
+        refused + messages.refused(),
+        lost + messages.lost(),
+        inferred + messages.inferred(),
+        inFlight.size() + messages.inFlight(),
         sessions,
-        HistoryChecker.steps(events),
-        violations);
+        parts.isEmpty() ? HistoryChecker.steps(events) : peers.rounds().steps(),
+        Stream.concat(violations.stream(), findings.violations().stream()).toList(),
+        parts.isEmpty() ? null : peers);
   }
 
   /**
@@ -277,7 +297,7 @@ public final class CombinedHistory {
             generation = s.generation();
           }
           boolean ofSender = f instanceof HistoryEvent.Sent || f instanceof HistoryEvent.Duplicated;
-          boolean ofServer = !ofSender && !HistoryRecorder.notSent(f);
+          boolean ofServer = !ofSender && !(f instanceof PeerEvent) && !HistoryRecorder.notSent(f);
           if (ofServer && (!now.isEmpty() || f instanceof HistoryEvent.Serving)) {
             now.add(f instanceof HistoryEvent.Applied a ? withUniqueTurn(a, all.size()) : f);
           }

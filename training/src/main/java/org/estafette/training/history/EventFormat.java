@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.Locale;
 import org.estafette.algorithm.Refusal;
 import org.estafette.history.HistoryEvent;
+import org.estafette.history.PeerEvent;
 import org.estafette.history.PushId;
 
 /** Writes an event as a line of JSON and reads it back. */
@@ -44,6 +45,7 @@ final class EventFormat {
       case HistoryEvent.Serving f ->
           o.put("fact", "serving").put("epoch", f.generation()).put("version", f.version());
       case HistoryEvent.ServerGone f -> o.put("fact", "server_gone");
+      case PeerEvent f -> PeerEventFormat.write(f, o);
     }
     return o;
   }
@@ -93,7 +95,7 @@ final class EventFormat {
       case "serving" ->
           new HistoryEvent.Serving(at, number(o, "epoch").asLong(), number(o, "version").asLong());
       case "server_gone" -> new HistoryEvent.ServerGone(at);
-      default -> throw new IOException("fact=" + event + " (expected an event type of schema 1)");
+      default -> PeerEventFormat.read(event, at, o);
     };
   }
 

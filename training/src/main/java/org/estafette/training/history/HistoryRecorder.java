@@ -11,19 +11,27 @@ import java.util.Map;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
+import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.channel.SendOutcome;
 import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryEvent;
+import org.estafette.history.PeerEvent;
+import org.estafette.history.PeerRecorder;
 import org.estafette.history.PushId;
 import org.estafette.history.VectorDigest;
+import org.estafette.memory.Lease;
 import org.estafette.memory.ReadableVector;
 
 /**
  * Records the pushes that this process's workers send and, if the server is in this process, the
- * pushes that it receives and their outcomes. Thread-safe.
+ * pushes that it receives and their outcomes. Without a server it takes the events of workers and
+ * coordinator. Thread-safe.
  */
-public final class HistoryRecorder implements AutoCloseable {
+public final class HistoryRecorder implements PeerRecorder.Sink, AutoCloseable {
+  /** The name of a process that simulates a whole run. */
+  public static final String SIMULATION = "simulation";
+
   private static final String NOT_SENT = "not sent: ";
 
   private final HistoryFile file;
@@ -67,21 +75,36 @@ public final class HistoryRecorder implements AutoCloseable {
     if (message instanceof PseudoGradient push) {
 
       Header h = push.header();
-      ObjectNode line =
-          EventFormat.write(
-              new HistoryEvent.Sent(at, PushId.of(h), h.version(), VectorDigest.of(push)));
-      if (vectors) {
-        line.put("vector", Base64.getEncoder().encodeToString(bytes(push.delta().values())));
-      }
-      file.add(line);
+      append(
+          new HistoryEvent.Sent(at, PushId.of(h), h.version(), VectorDigest.of(push)),
+          push.delta());
     }
   }
 
-  private static byte[] bytes(ReadableVector v) {
+  @Override
+  public void add(PeerEvent event) {
+    append(event);
+  }
+
+  @Override
+  public void add(PeerEvent.Sent event, Lease values) {
+    append(event, values);
+  }
+
+  private void append(HistoryEvent sent, Lease values) {
+    ObjectNode line = EventFormat.write(sent);
+    if (vectors) {
+      line.put("vector", Base64.getEncoder().encodeToString(bytes(values)));
+    }
+    file.add(line);
+  }
+
+  private static byte[] bytes(Lease values) {
+    ReadableVector v = values.values();
+    long length = values instanceof PrefixLease prefix ? prefix.elements() : v.length();
     ByteBuffer bytes =
-        ByteBuffer.allocate(Math.toIntExact(Float.BYTES * v.length()))
-            .order(ByteOrder.LITTLE_ENDIAN);
-    for (long i = 0; i < v.length(); i++) {
+        ByteBuffer.allocate(Math.toIntExact(Float.BYTES * length)).order(ByteOrder.LITTLE_ENDIAN);
+    for (long i = 0; i < length; i++) {
       bytes.putFloat((float) v.get(i));
     }
     return bytes.array();

@@ -8,6 +8,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryListener;
+import org.estafette.history.PeerRecorder;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.history.HistoryRecorder;
@@ -37,13 +38,18 @@ public final class SimulatedHistory implements HistoryListener, AutoCloseable {
       recorder =
           new HistoryRecorder(
               folder,
-              "simulation",
+              HistoryRecorder.SIMULATION,
               SimulatedRun.RUN,
               !config.synchronous(),
               config.output().history().vectors());
     } catch (IOException e) {
       throw new ConfigException("the history cannot be written to " + folder + ": " + e);
     }
+  }
+
+  @Override
+  public HistoryListener ofPeers() {
+    return new PeerRecorder(recorder);
   }
 
   @Override

@@ -14,6 +14,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.AssignedRound;
 import org.estafette.algorithm.peer.CoordinatedPeer;
+import org.estafette.algorithm.peer.LedgerEntry;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerMembership;
@@ -23,6 +24,7 @@ import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.history.HistoryListener;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.simulation.Consensus;
@@ -43,6 +45,7 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
   private final RunParts parts;
   private final RunMonitor monitor;
   private final Supplier<PeerSimulator> simulator;
+  private final HistoryListener history;
   private final PeerLedger ledger;
 
   private final PeerMembership membership;
@@ -71,10 +74,12 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
       RunParts parts,
       RunMonitor monitor,
       @Nullable ServerState resume,
+      HistoryListener history,
       Supplier<PeerSimulator> simulator) {
     this.parts = parts;
     this.monitor = monitor;
     this.simulator = simulator;
+    this.history = history;
     this.ledger = parts.peers().newLedger(resume, this);
     this.membership = parts.peers().newMembership(ledger, this);
 
@@ -112,6 +117,7 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
                 stepsBefore,
                 parts.peers().longestStep(),
                 new Reports(id));
+    peer.observedBy(history.observer(id));
     peers.put(id, peer);
     if (started) {
       monitor.decided(now(), new Decision.Joined(id, simulator.get().incarnation(slot)));
@@ -182,6 +188,11 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
   @Override
   public void assign(PeerId worker, List<AssignedRound> rounds, boolean reminder) {
     tell(worker, (peer, effects) -> peer.assign(rounds, reminder, effects));
+  }
+
+  @Override
+  public void entered(LedgerEntry entry) {
+    history.entered(started ? now() : 0, entry);
   }
 
   @Override

@@ -140,7 +140,7 @@ public final class SimulatedRun implements AutoCloseable {
    * checkpoint.
    *
    * @param checkpoints of the run; null to validate as in a run from scratch
-   * @param history learns what becomes of each push, in a run with a server
+   * @param history learns what becomes of each push, or of each message and round
    */
   public SimulatedRun(
       RunParts parts,
@@ -184,7 +184,7 @@ public final class SimulatedRun implements AutoCloseable {
     this.standIns = standIns;
     this.config = parts.config();
     this.ownMailbox = ConfiguredMailbox.hasOwnMethod(config);
-    this.history = history;
+    this.history = config.withoutServer() ? history.ofPeers() : history;
     this.divided =
         Extensions.first(
                 DividedWorkers.Provider.class,
@@ -228,13 +228,13 @@ public final class SimulatedRun implements AutoCloseable {
 
     this.peers =
         parts.exchange() instanceof DecentralizedExchange
-            ? new SimulatedPeers(parts, monitor, resume, this::peerSimulator)
+            ? new SimulatedPeers(parts, monitor, resume, this.history, this::peerSimulator)
             : null;
     this.simulator =
         peers == null
             ? serverSimulator()
             : new PeerSimulator(
-                plan(), this::peer, pool::lease, peers, HistoryListener.NONE, monitor::fault);
+                plan(), this::peer, pool::lease, peers, this.history, monitor::fault);
     simulator.detectWith(
         FailureDetector.of(
             config.network().cluster().quickDetection(),

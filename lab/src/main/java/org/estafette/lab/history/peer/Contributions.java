@@ -7,6 +7,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.estafette.history.MessageId;
+import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 
 /** The workers' contributions to relayed sums, and which of them each message contains. */

@@ -5,7 +5,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
+import org.estafette.history.MessageId;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * since the start of the generation.
  */
 final class MixingCheck implements PeerHistoryCheck {
-  private final Findings findings;
-  private final DeliveryCheck deliveries;
+  private final VectorFindings findings;
+  private final Sendings sendings;
   private final Invariant.Mixing invariant;
   private final Map<WorkerIncarnation, Worker> workers = new HashMap<>();
   private final Map<Position, Exchange> exchanges = new HashMap<>();
@@ -58,9 +60,9 @@ final class MixingCheck implements PeerHistoryCheck {
     }
   }
 
-  MixingCheck(Findings findings, DeliveryCheck deliveries, Invariant.Mixing invariant) {
+  MixingCheck(VectorFindings findings, Sendings sendings, Invariant.Mixing invariant) {
     this.findings = findings;
-    this.deliveries = deliveries;
+    this.sendings = sendings;
     this.invariant = invariant;
   }
 
@@ -91,9 +93,9 @@ final class MixingCheck implements PeerHistoryCheck {
       }
       case PeerHistoryEvent.Taken f -> {
         Worker w = worker(f.who());
-        MessageId ended = deliveries.lastEnded();
-        if (ended != null && deliveries.known(ended)) {
-          PeerHistoryEvent.Sent s = deliveries.sending(ended);
+        MessageId ended = sendings.lastEnded();
+        if (ended != null && sendings.known(ended)) {
+          PeerHistoryEvent.Sent s = sendings.sending(ended);
           Position p =
               new Position(s.header().generation(), s.header().version(), s.tag().exchange());
           if (p.equals(w.position)) {

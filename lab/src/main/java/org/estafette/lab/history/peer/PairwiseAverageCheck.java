@@ -7,6 +7,7 @@ import java.util.Set;
 import org.estafette.algorithm.Ending;
 import org.estafette.history.VectorDigest;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -17,8 +18,8 @@ import org.estafette.memory.FlatVector;
 final class PairwiseAverageCheck implements PeerHistoryCheck {
   private static final int ANSWER = 1;
 
-  private final Findings findings;
-  private final DeliveryCheck deliveries;
+  private final VectorFindings findings;
+  private final Sendings sendings;
   private final Map<WorkerIncarnation, FlatVector> expected = new HashMap<>();
   private final Map<RequestId, Long> answers = new HashMap<>();
   private final Set<RequestId> taken = new HashSet<>();
@@ -27,9 +28,9 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
   /** Identifies a request by sender, incarnation, number and recipient. */
   private record RequestId(int sender, long incarnation, long number, WorkerIncarnation of) {}
 
-  PairwiseAverageCheck(Findings findings, DeliveryCheck deliveries) {
+  PairwiseAverageCheck(VectorFindings findings, Sendings sendings) {
     this.findings = findings;
-    this.deliveries = deliveries;
+    this.sendings = sendings;
   }
 
   @Override
@@ -45,8 +46,8 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() && f.tag().exchange() == ANSWER ->
           answered(f);
       case PeerHistoryEvent.Ended f
-          when f.ending() == Ending.AVERAGED && deliveries.known(f.messageId()) ->
-          averaged(f, deliveries.sending(f.messageId()));
+          when f.ending() == Ending.AVERAGED && sendings.known(f.messageId()) ->
+          averaged(f, sendings.sending(f.messageId()));
       case PeerHistoryEvent.ParametersChanged f -> parametersChanged(f);
       default -> {}
     }

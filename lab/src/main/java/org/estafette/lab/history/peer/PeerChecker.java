@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.estafette.algorithm.peer.Peer;
+import org.estafette.history.PeerEvent;
+import org.estafette.history.PeerHistoryChecker;
 import org.estafette.history.VectorDigest;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.history.WorkerIncarnation;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the history of a run without a server against the guarantees. */
@@ -19,14 +22,12 @@ public final class PeerChecker {
    *
    * @param invariant the invariant of its method
    * @param replicas creates a worker anew for the replay; null for no replay
-   * @param held messages that each worker holds at the end
    * @param stableFrom time from which relayed sums must be complete again after the last fault;
    *     infinite if never
    */
   public record Run(
       Invariant invariant,
       @Nullable Function<WorkerIncarnation, Peer> replicas,
-      Map<WorkerIncarnation, Integer> held,
       double stableFrom) {}
 
   /**
@@ -37,25 +38,28 @@ public final class PeerChecker {
    */
   public record Result(List<Violation> violations, Map<Guarantee, Long> checks) {}
 
-  /** Checks a history. */
-  public static Result check(List<PeerHistoryEvent> facts, Run run) {
-    PeerHistoryCheck.Findings findings = new PeerHistoryCheck.Findings();
-    boolean pairs = run.invariant() instanceof Invariant.Pairs;
-    DeliveryCheck deliveries = new DeliveryCheck(findings, pairs, run.held());
+  /** Checks a history as any run's is checked, and then its vectors. */
+  public static Result check(PeerHistory history, Run run) {
+    return check(history.usualEvents(), history.events(), run);
+  }
+
+  static Result check(List<PeerEvent> usual, List<PeerHistoryEvent> facts, Run run) {
+    PeerHistoryCheck.VectorFindings findings = new PeerHistoryCheck.VectorFindings();
+    PeerHistoryChecker.check(List.of(new PeerHistoryChecker.Part(0, usual, true, true)), findings);
+    Sendings sendings = new Sendings();
     List<PeerHistoryCheck> checks = new ArrayList<>();
-    checks.add(deliveries);
-    if (!pairs) {
-      checks.add(new GenerationCheck(findings, deliveries));
-      checks.add(new TakenCheck(findings, deliveries));
+    checks.add(sendings);
+    if (!(run.invariant() instanceof Invariant.Pairs)) {
+      checks.add(new TakenCheck(findings, sendings));
     }
     switch (run.invariant()) {
       case Invariant.RelayedModels l ->
-          checks.add(new RelaySumCheck(findings, deliveries, l.fill(), run.stableFrom()));
+          checks.add(new RelaySumCheck(findings, sendings, l.fill(), run.stableFrom()));
       case Invariant.RelayedGradients l ->
-          checks.add(new RelayedGradientsCheck(findings, deliveries));
-      case Invariant.PushSum l -> checks.add(new PushSumMassCheck(findings, deliveries, l));
-      case Invariant.Mixing l -> checks.add(new MixingCheck(findings, deliveries, l));
-      case Invariant.Pairs l -> checks.add(new PairwiseAverageCheck(findings, deliveries));
+          checks.add(new RelayedGradientsCheck(findings, sendings));
+      case Invariant.PushSum l -> checks.add(new PushSumMassCheck(findings, sendings, l));
+      case Invariant.Mixing l -> checks.add(new MixingCheck(findings, sendings, l));
+      case Invariant.Pairs l -> checks.add(new PairwiseAverageCheck(findings, sendings));
       case Invariant.None l -> {}
     }
     if (run.replicas() != null) {
@@ -70,13 +74,13 @@ public final class PeerChecker {
 
   /** Checks that a method receives the message that its worker reports as averaged. */
   private static final class TakenCheck implements PeerHistoryCheck {
-    private final Findings findings;
-    private final DeliveryCheck deliveries;
+    private final VectorFindings findings;
+    private final Sendings sendings;
     private PeerHistoryEvent.@Nullable Ended ended;
 
-    TakenCheck(Findings findings, DeliveryCheck deliveries) {
+    TakenCheck(VectorFindings findings, Sendings sendings) {
       this.findings = findings;
-      this.deliveries = deliveries;
+      this.sendings = sendings;
     }
 
     @Override
@@ -86,7 +90,7 @@ public final class PeerChecker {
       } else if (event instanceof PeerHistoryEvent.Taken t) {
         PeerHistoryEvent.Ended e = ended;
         ended = null;
-        if (e == null || !deliveries.known(e.messageId())) {
+        if (e == null || !sendings.known(e.messageId())) {
           findings.report(
               Guarantee.APPLIED_AT_MOST_ONCE,
               t.at(),
@@ -96,7 +100,7 @@ public final class PeerChecker {
                   + " that is unknown or was already used");
           return;
         }
-        PeerHistoryEvent.Sent s = deliveries.sending(e.messageId());
+        PeerHistoryEvent.Sent s = sendings.sending(e.messageId());
         findings.check(
             VectorDigest.of(s.vector()) == t.digest() && s.tag().mass() == t.mass(),
             Guarantee.UNALTERED,

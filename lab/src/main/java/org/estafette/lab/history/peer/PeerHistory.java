@@ -20,7 +20,11 @@ import org.estafette.algorithm.mailbox.Mailbox.Arrival;
 import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerObserver;
 import org.estafette.history.HistoryListener;
+import org.estafette.history.MessageId;
+import org.estafette.history.PeerEvent;
+import org.estafette.history.PeerRecorder;
 import org.estafette.history.VectorDigest;
+import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerHistory implements HistoryListener {
   private final List<PeerHistoryEvent> events = new ArrayList<>();
+  private final List<PeerEvent> usual = new ArrayList<>();
+  private final PeerRecorder recorder = new PeerRecorder(usual::add);
   private final Map<PeerId, Integer> incarnations = new HashMap<>();
   private final Map<WorkerIncarnation, FlatVector> lastParameters = new HashMap<>();
   private final Set<WorkerIncarnation> recorded = new HashSet<>();
@@ -44,6 +50,7 @@ public final class PeerHistory implements HistoryListener {
     return new PeerObserver() {
       @Override
       public void rewired(Neighbourhood around, long generation) {
+        recorder.observer(who).rewired(around, generation);
         events.add(new PeerHistoryEvent.Wired(now, self, generation, around));
       }
 
@@ -99,6 +106,7 @@ public final class PeerHistory implements HistoryListener {
 
   @Override
   public void sent(double at, PeerId to, Update message) {
+    recorder.sent(at, to, message);
     Header h = message.header();
     events.add(
         new PeerHistoryEvent.Sent(
@@ -112,41 +120,36 @@ public final class PeerHistory implements HistoryListener {
 
   @Override
   public void duplicated(double at, PeerId to, Update message) {
-    events.add(new PeerHistoryEvent.Duplicated(at, MessageId.of(message.header(), to)));
+    recorder.duplicated(at, to, message);
   }
 
   @Override
   public void lost(double at, PeerId to, Update message, String why) {
-    events.add(new PeerHistoryEvent.Lost(at, MessageId.of(message.header(), to), why));
+    recorder.lost(at, to, message, why);
   }
 
   @Override
   public void received(double at, PeerId by, int incarnation, Update message) {
-    events.add(
-        new PeerHistoryEvent.Received(
-            at,
-            MessageId.of(message.header(), by),
-            new WorkerIncarnation(by, incarnation),
-            VectorDigest.of(vector(message))));
+    recorder.received(at, by, incarnation, message);
   }
 
   @Override
   public void ended(double at, PeerId by, Header message, Ending ending) {
+    recorder.ended(at, by, message, ending);
     events.add(new PeerHistoryEvent.Ended(at, MessageId.of(message, by), self(by), ending));
   }
 
   @Override
   public void decided(double at, PeerId who, Decision decision) {
-    if (decision instanceof Decision.Refused r) {
-      events.add(
-          new PeerHistoryEvent.Refused(at, MessageId.of(r.header(), who), self(who), r.reason()));
-    } else if (decision instanceof Decision.Joined && !recorded.contains(self(who))) {
+    recorder.decided(at, who, decision);
+    if (decision instanceof Decision.Joined && !recorded.contains(self(who))) {
       events.add(new PeerHistoryEvent.Joined(at, self(who)));
     }
   }
 
   @Override
   public void beforeEvent(double at, PeerId who, int incarnation, Event event) {
+    recorder.beforeEvent(at, who, incarnation, event);
     now = at;
     handling = copy(event);
     incarnations.put(who, incarnation);
@@ -172,8 +175,8 @@ public final class PeerHistory implements HistoryListener {
   }
 
   @Override
-  public void died(double at, PeerId who, int incarnation) {
-    events.add(new PeerHistoryEvent.Gone(at, new WorkerIncarnation(who, incarnation)));
+  public void stopped(double at, PeerId who, int incarnation, int held) {
+    recorder.stopped(at, who, incarnation, held);
   }
 
   static FlatVector vector(Update message) {
@@ -196,7 +199,12 @@ public final class PeerHistory implements HistoryListener {
     return new IllegalArgumentException(message + " (expected a message between workers)");
   }
 
-  /** What happened, in order. */
+  /** What any run would have recorded. */
+  public List<PeerEvent> usualEvents() {
+    return List.copyOf(usual);
+  }
+
+  /** What the workers sent, used and computed, in order. */
   public List<PeerHistoryEvent> events() {
     return List.copyOf(events);
   }

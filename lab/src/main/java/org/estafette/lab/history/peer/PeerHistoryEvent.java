@@ -5,13 +5,14 @@ import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.peer.Neighbourhood;
+import org.estafette.history.MessageId;
+import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 
 /**
- * Something that happened to a message between workers, or that a worker computed. Vectors are
- * snapshots. Times are seconds since the run began.
+ * Something that a worker sent, used or computed, with the vectors that a run does not record.
+ * Vectors are snapshots. Times are seconds since the run began.
  */
 public sealed interface PeerHistoryEvent {
   /** The time of the event. */
@@ -41,20 +42,6 @@ public sealed interface PeerHistoryEvent {
       return new WorkerIncarnation(header.sender(), header.incarnation());
     }
   }
-
-  /** The network duplicated the message. */
-  record Duplicated(double at, MessageId messageId) implements PeerHistoryEvent {}
-
-  /** The message was lost. */
-  record Lost(double at, MessageId messageId, String why) implements PeerHistoryEvent {}
-
-  /** The message reached a worker's mailbox. */
-  record Received(double at, MessageId messageId, WorkerIncarnation by, long digest)
-      implements PeerHistoryEvent {}
-
-  /** The recipient refused the message. */
-  record Refused(double at, MessageId messageId, WorkerIncarnation by, Refusal reason)
-      implements PeerHistoryEvent {}
 
   /** The recipient has finished with a message that was neither refused nor lost. */
   record Ended(double at, MessageId messageId, WorkerIncarnation by, Ending ending)
@@ -106,7 +93,4 @@ public sealed interface PeerHistoryEvent {
    */
   record Handled(double at, WorkerIncarnation who, Event event, FlatVector x)
       implements PeerHistoryEvent {}
-
-  /** An incarnation has ended, and its queued messages are lost. */
-  record Gone(double at, WorkerIncarnation who) implements OfWorker {}
 }

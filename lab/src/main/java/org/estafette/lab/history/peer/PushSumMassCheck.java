@@ -2,7 +2,9 @@ package org.estafette.lab.history.peer;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.estafette.history.MessageId;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * counted once or reported lost, conservation over all workers and messages follows.
  */
 final class PushSumMassCheck implements PeerHistoryCheck {
-  private final Findings findings;
-  private final DeliveryCheck deliveries;
+  private final VectorFindings findings;
+  private final Sendings sendings;
   private final Invariant.PushSum invariant;
   private final Map<WorkerIncarnation, Account> accounts = new HashMap<>();
 
@@ -38,9 +40,9 @@ final class PushSumMassCheck implements PeerHistoryCheck {
     }
   }
 
-  PushSumMassCheck(Findings findings, DeliveryCheck deliveries, Invariant.PushSum invariant) {
+  PushSumMassCheck(VectorFindings findings, Sendings sendings, Invariant.PushSum invariant) {
     this.findings = findings;
-    this.deliveries = deliveries;
+    this.sendings = sendings;
     this.invariant = invariant;
   }
 
@@ -84,11 +86,11 @@ final class PushSumMassCheck implements PeerHistoryCheck {
 
   private void taken(PeerHistoryEvent.Taken f) {
     Account a = accounts.get(f.who());
-    MessageId ended = deliveries.lastEnded();
-    if (a == null || ended == null || !deliveries.known(ended)) {
+    MessageId ended = sendings.lastEnded();
+    if (a == null || ended == null || !sendings.known(ended)) {
       return;
     }
-    PeerHistoryEvent.Sent s = deliveries.sending(ended);
+    PeerHistoryEvent.Sent s = sendings.sending(ended);
     if (!invariant.cumulative()) {
       a.move(1, s, null);
       return;

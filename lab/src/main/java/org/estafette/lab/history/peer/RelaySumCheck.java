@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.relay.Fill;
+import org.estafette.history.MessageId;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * own message contains, and hence the expected sum and count.
  */
 final class RelaySumCheck implements PeerHistoryCheck {
-  private final Findings findings;
-  private final DeliveryCheck deliveries;
+  private final VectorFindings findings;
+  private final Sendings sendings;
   private final Fill fill;
   private final double stableFrom;
   private final Contributions halfSteps = new Contributions();
@@ -38,9 +40,9 @@ final class RelaySumCheck implements PeerHistoryCheck {
   /**
    * @param stableFrom time from which every average must include all workers
    */
-  RelaySumCheck(Findings findings, DeliveryCheck deliveries, Fill fill, double stableFrom) {
+  RelaySumCheck(VectorFindings findings, Sendings sendings, Fill fill, double stableFrom) {
     this.findings = findings;
-    this.deliveries = deliveries;
+    this.sendings = sendings;
     this.fill = fill;
     this.stableFrom = stableFrom;
   }
@@ -71,7 +73,7 @@ final class RelaySumCheck implements PeerHistoryCheck {
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() -> sent(f);
       case PeerHistoryEvent.Taken f -> {
-        MessageId ended = deliveries.lastEnded();
+        MessageId ended = sendings.lastEnded();
         if (ended != null) {
           worker(f.who())
               .held

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
+import org.estafette.history.MessageId;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * once, and applied once by every worker that it reaches.
  */
 final class RelayedGradientsCheck implements PeerHistoryCheck {
-  private final Findings findings;
-  private final DeliveryCheck deliveries;
+  private final VectorFindings findings;
+  private final Sendings sendings;
   private final Contributions steps = new Contributions();
   private final Map<WorkerIncarnation, Worker> workers = new HashMap<>();
 
@@ -33,9 +35,9 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     final Set<Contributions.Name> applied = new HashSet<>();
   }
 
-  RelayedGradientsCheck(Findings findings, DeliveryCheck deliveries) {
+  RelayedGradientsCheck(VectorFindings findings, Sendings sendings) {
     this.findings = findings;
-    this.deliveries = deliveries;
+    this.sendings = sendings;
   }
 
   private Worker worker(WorkerIncarnation who) {
@@ -67,7 +69,7 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
   }
 
   private void taken(PeerHistoryEvent.Taken f, Worker w) {
-    MessageId ended = deliveries.lastEnded();
+    MessageId ended = sendings.lastEnded();
     if (ended == null || w.graph == null) {
       return;
     }

@@ -10,8 +10,10 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.peer.Peer;
+import org.estafette.history.MessageId;
 import org.estafette.history.VectorDigest;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
@@ -24,14 +26,14 @@ import org.estafette.simulation.MessagesOnly;
 final class ReplayCheck implements PeerHistoryCheck, MessagesOnly {
   private record Sent(MessageId id, ExchangeTag tag, long digest) {}
 
-  private final Findings findings;
+  private final VectorFindings findings;
   private final Function<WorkerIncarnation, Peer> workers;
   private final Map<WorkerIncarnation, Peer> replicas = new HashMap<>();
   private final List<Sent> recorded = new ArrayList<>();
   private final List<Sent> replayed = new ArrayList<>();
   private FlatVector shape = Float64Vector.zeros(0);
 
-  ReplayCheck(Findings findings, Function<WorkerIncarnation, Peer> workers) {
+  ReplayCheck(VectorFindings findings, Function<WorkerIncarnation, Peer> workers) {
     this.findings = findings;
     this.workers = workers;
   }

@@ -1,7 +1,7 @@
 /**
- * Histories of runs without a server: what happened to each message and what each worker computed,
- * and the checks of both. A check relies only on a method's invariant, never on its code; the
- * replay relies only on its code.
+ * The checks of runs without a server that need whole vectors, beside those that every history
+ * gets. A check relies only on a method's invariant, never on its code; the replay relies only on
+ * its code.
  *
  * <p>Allowed here: messages, the inputs and outputs of methods, vectors. Not allowed: simulators,
  * clocks, files, and the inside of a participant.

@@ -8,13 +8,15 @@ import org.estafette.training.config.key.SectionReader;
 /**
  * {@code estafette.history}.
  *
- * @param record whether each process records what happens to every push
+ * @param record whether each process records what happens to every push, or to every message
+ *     between neighbours
  * @param vectors whether the record includes the pushes' vectors
  * @param folder for this node's part; empty for the run's folder
  */
 public record HistorySection(boolean record, boolean vectors, String folder) {
   private static final Option<Boolean> RECORD =
-      Option.flag("history.record", false, "Runs with a server only.").in(Scope.ADJUSTABLE);
+      Option.flag("history.record", false, "Each process writes a file, whose size has no bound.")
+          .in(Scope.ADJUSTABLE);
   private static final Option<Boolean> VECTORS =
       Option.flag(
               "history.vectors",
@@ -32,7 +34,7 @@ public record HistorySection(boolean record, boolean vectors, String folder) {
       new Keys()
           .section(
               "history",
-              "What became of every push, for `estafette history check` (docs/testing.md).")
+              "What became of every update, for `estafette history check` (docs/testing.md).")
           .add(RECORD, VECTORS, FOLDER);
 
   public static HistorySection read(SectionReader v) {

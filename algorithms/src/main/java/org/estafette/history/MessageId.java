@@ -1,13 +1,17 @@
-package org.estafette.lab.history.peer;
+package org.estafette.history;
 
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
-import org.estafette.history.PushId;
 
 /** Identifies a message between workers by sender, sequence number and recipient. */
 public record MessageId(PushId name, int to) {
-  static MessageId of(Header h, PeerId to) {
+  /** The message with that header for that worker. */
+  public static MessageId of(Header h, PeerId to) {
     return new MessageId(PushId.of(h), to.slot());
+  }
+
+  WorkerIncarnation sender() {
+    return WorkerIncarnation.of(name.slot(), name.incarnation());
   }
 
   @Override
