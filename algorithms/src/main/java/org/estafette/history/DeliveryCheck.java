@@ -82,7 +82,8 @@ final class DeliveryCheck {
       }
     }
     boolean complete =
-        run.stream().allMatch(Part::simulated) && workers.values().stream().allMatch(w -> w.gone);
+        run.stream().allMatch(part -> part.simulated() && part.closed())
+            && workers.values().stream().allMatch(w -> w.gone);
     copies.forEach((message, c) -> account(message, c, complete, generations));
     workers.forEach((who, w) -> {
       if (generations.wasOutlived(who)) {

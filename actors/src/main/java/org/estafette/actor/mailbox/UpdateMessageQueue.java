@@ -4,6 +4,8 @@ import akka.actor.ActorRef;
 import akka.dispatch.Envelope;
 import akka.dispatch.MessageQueue;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
@@ -27,6 +29,7 @@ public final class UpdateMessageQueue implements MessageQueue {
   private final UpdateQueue updates;
   private @Nullable UpdateEnvelope template;
   private long superseded;
+  private Consumer<Header> onSuperseded = _ -> {};
   private int failures;
   private boolean broken;
 
@@ -46,7 +49,10 @@ public final class UpdateMessageQueue implements MessageQueue {
     switch (offer(update)) {
       case Admission.Refused(var reason) ->
           control.add(new Envelope(message.refused(header, reason), envelope.sender()));
-      case Admission.Superseded s -> superseded++;
+      case Admission.Superseded s -> {
+        superseded++;
+        onSuperseded.accept(s.old());
+      }
       case Admission.Accepted a -> {}
       case Admission.Merged m -> {}
     }
@@ -129,6 +135,11 @@ public final class UpdateMessageQueue implements MessageQueue {
   /** Updates that a newer one of the same sender replaced before they were read. */
   public synchronized long superseded() {
     return superseded;
+  }
+
+  /** Shows the listener each such update from now on, on the thread of the newer one. */
+  public synchronized void onSuperseded(Consumer<Header> listener) {
+    onSuperseded = listener;
   }
 
   /** Number of waiting updates. */

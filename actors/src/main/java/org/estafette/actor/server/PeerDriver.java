@@ -20,11 +20,13 @@ import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.peer.AssignedRound;
+import org.estafette.algorithm.peer.LedgerEntry;
 import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
+import org.estafette.history.HistoryListener;
 import org.estafette.training.method.PeerNotes;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.EventTopic;
@@ -40,6 +42,7 @@ final class PeerDriver {
   private final WorkerRegistry workers;
   private final ModelSource.Run run;
   private final Runnable backAtMean;
+  private final HistoryListener history;
   private final PeerLedger ledger;
   private final PeerMembership membership;
   private final PeerGroup group;
@@ -70,6 +73,7 @@ final class PeerDriver {
     this.workers = workers;
     this.run = run;
     this.backAtMean = backAtMean;
+    this.history = setup.port().history().newPeerListener();
     this.ledger = setup.parts().peers().newLedger(setup.start().resume(), new ToWorkers());
     this.membership = setup.parts().peers().newMembership(ledger, new ToWorkers());
     this.notes =
@@ -389,6 +393,11 @@ final class PeerDriver {
       if (to != null) {
         to.actor().tell(new WorkerMessage.Assign(to.incarnation(), assigned, reminder));
       }
+    }
+
+    @Override
+    public void entered(LedgerEntry entry) {
+      history.entered(setup.port().history().now(), entry);
     }
 
     @Override

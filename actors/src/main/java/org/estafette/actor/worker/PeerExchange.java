@@ -70,6 +70,9 @@ final class PeerExchange implements WorkerExchange {
   private WorkerMessage.@Nullable Assign assignment;
   private @Nullable CoordinatedPeer peer;
 
+  /** That of the latest {@link #peer}. */
+  private @Nullable PeerHistory history;
+
   PeerExchange(
       ActorContext<WorkerMessage> context,
       WorkerSetup setup,
@@ -238,6 +241,9 @@ final class PeerExchange implements WorkerExchange {
                 a.stepsBefore(),
                 a.longestStep(),
                 new ToLedger(a.slot()));
+    history =
+        new PeerHistory(
+            setup.port().history(), peer, PeerId.worker(a.slot()), a.incarnation(), mailbox);
     if (assignment != null) {
       onAssign(assignment);
     }
@@ -314,6 +320,7 @@ final class PeerExchange implements WorkerExchange {
       faults.corrupt(trained.delta());
     }
     if (peer != null) {
+      history().beforeEvent(event);
       long began = System.nanoTime();
       peer.on(event, effects);
       computing.add(System.nanoTime() - began);
@@ -324,6 +331,10 @@ final class PeerExchange implements WorkerExchange {
       u.discard();
     }
     answerWanted();
+  }
+
+  private PeerHistory history() {
+    return Objects.requireNonNull(history);
   }
 
   @Override
@@ -388,6 +399,7 @@ final class PeerExchange implements WorkerExchange {
       setup.port().unregister(self, sink);
     }
     if (peer != null) {
+      history().stopped(peer.waiting());
       peer.close();
       peer = null;
     }
@@ -490,7 +502,9 @@ final class PeerExchange implements WorkerExchange {
         }
         case KeyMessage k -> {} // Only a server that protects pushes exchanges keys.
         case Update u -> {
+          history().sent(to, u);
           if (address == null) {
+            history().lost(to, u, "the receiver is gone");
             super.send(to, u);
           } else {
             post(address.endpoint(), to, u);
@@ -509,6 +523,9 @@ final class PeerExchange implements WorkerExchange {
     @Override
     public void decided(Decision decision) {
       int self = Objects.requireNonNull(slot.id()).slot();
+      if (peer != null) {
+        history().decided(decision);
+      }
       switch (decision) {
         case Decision.Refused r -> server.tell(refused(self, r));
         case Decision.Rewired r ->
@@ -526,6 +543,7 @@ final class PeerExchange implements WorkerExchange {
     @Override
     public void ended(Header message, Ending ending) {
       supersededInWorker += ending == Ending.SUPERSEDED ? 1 : 0;
+      history().ended(message, ending);
     }
 
     private ServerMessage refused(int self, Decision.Refused r) {

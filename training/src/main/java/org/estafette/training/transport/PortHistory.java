@@ -9,6 +9,10 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
 import org.estafette.channel.FrameHeader;
 import org.estafette.history.AssignedSteps;
+import org.estafette.history.HistoryListener;
+import org.estafette.history.MessageId;
+import org.estafette.history.PeerEvent;
+import org.estafette.history.PeerRecorder;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.HistorySection;
 import org.estafette.training.config.setting.ConfigException;
@@ -19,11 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the pushes that pass through a node's port, and the decisions of the node's server.
- * Records nothing before {@link #begin}.
+ * Without a server, the workers record their messages themselves, and the port only what becomes of
+ * them on the way. Records nothing before {@link #begin}.
  */
 public final class PortHistory implements FrameFaultListener, AutoCloseable {
   private final DoubleSupplier clock = new PausableClock(0);
   private volatile @Nullable HistoryRecorder recorder;
+  private volatile boolean withoutServer;
 
   /**
    * Starts recording if the configuration enables the history.
@@ -33,7 +39,8 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
    */
   public void begin(RunConfig config, long run, String who, @Nullable Path folder) {
     HistorySection wanted = config.output().history();
-    if (!wanted.record() || config.withoutServer()) {
+    withoutServer = config.withoutServer();
+    if (!wanted.record()) {
       return;
     }
     Path where =
@@ -52,22 +59,33 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
   void sent(PeerId to, Update update) {
     HistoryRecorder r = recorder;
     if (r != null && to.isServer()) {
-      r.sent(clock.getAsDouble(), update);
+      r.sent(now(), update);
     }
   }
 
   void notSent(PeerId to, Header header, String why) {
     HistoryRecorder r = recorder;
-    if (r != null && to.isServer()) {
-      r.notSent(clock.getAsDouble(), header, why);
+    if (r == null) {
+      return;
+    }
+    if (betweenPeers(header.sender().slot(), to.slot())) {
+      r.add(new PeerEvent.Lost(now(), MessageId.of(header, to), why));
+    } else if (!withoutServer && to.isServer()) {
+      r.notSent(now(), header, why);
     }
   }
 
   @Override
   public void lost(FrameHeader frame, String why) {
-    HistoryRecorder r = recorder;
-    if (r != null && toServer(frame)) {
-      r.notSent(clock.getAsDouble(), header(frame), why);
+    if (toServer(frame) || betweenPeers(frame)) {
+      notSent(destination(frame), header(frame), why);
+    }
+  }
+
+  /** A frame has arrived for a participant that is not at this node. */
+  void undelivered(FrameHeader frame) {
+    if (betweenPeers(frame)) {
+      lost(frame, "the receiver is gone");
     }
   }
 
@@ -75,12 +93,26 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
   public void duplicated(FrameHeader frame) {
     HistoryRecorder r = recorder;
     if (r != null && toServer(frame)) {
-      r.duplicated(clock.getAsDouble(), header(frame));
+      r.duplicated(now(), header(frame));
+    } else if (r != null && betweenPeers(frame)) {
+      r.add(new PeerEvent.Duplicated(now(), MessageId.of(header(frame), destination(frame))));
     }
   }
 
-  private static boolean toServer(FrameHeader frame) {
-    return frame.destination() == PeerId.SERVER.slot();
+  private boolean toServer(FrameHeader frame) {
+    return !withoutServer && frame.destination() == PeerId.SERVER.slot();
+  }
+
+  private boolean betweenPeers(FrameHeader frame) {
+    return !PacketFrames.is(frame) && betweenPeers((int) frame.sender(), (int) frame.destination());
+  }
+
+  private boolean betweenPeers(int from, int to) {
+    return withoutServer && from >= 0 && to >= 0;
+  }
+
+  private static PeerId destination(FrameHeader frame) {
+    return new PeerId((int) frame.destination());
   }
 
   /** The fields that identify a push. */
@@ -92,15 +124,26 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
   void received(long destination, Update update) {
     HistoryRecorder r = recorder;
     if (r != null && destination == PeerId.SERVER.slot()) {
-      r.received(clock.getAsDouble(), update);
+      r.received(now(), update);
     }
+  }
+
+  /** The time of the events that this node records. */
+  public double now() {
+    return clock.getAsDouble();
+  }
+
+  /** A listener for one thread of a run without a server: a worker's, or the coordinator's. */
+  public HistoryListener newPeerListener() {
+    HistoryRecorder r = recorder;
+    return r == null ? HistoryListener.NONE : new PeerRecorder(r);
   }
 
   /** The server at this node starts to accept pushes. */
   public void serving(long generation, long version, AssignedSteps steps) {
     HistoryRecorder r = recorder;
     if (r != null) {
-      r.serving(clock.getAsDouble(), generation, version, steps);
+      r.serving(now(), generation, version, steps);
     }
   }
 
@@ -116,7 +159,7 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
   public void decided(Decision decision) {
     HistoryRecorder r = recorder;
     if (r != null) {
-      r.decided(clock.getAsDouble(), decision);
+      r.decided(now(), decision);
     }
   }
 
@@ -124,7 +167,7 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
   public void serverGone() {
     HistoryRecorder r = recorder;
     if (r != null) {
-      r.serverGone(clock.getAsDouble());
+      r.serverGone(now());
     }
   }
 

@@ -281,7 +281,7 @@ public final class TensorPort implements AutoCloseable {
     return keys;
   }
 
-  /** The history of the pushes that pass through this port. */
+  /** The history of the updates that pass through this port. */
   public PortHistory history() {
     return history;
   }
@@ -687,6 +687,7 @@ public final class TensorPort implements AutoCloseable {
         Runnable dropped = () -> drop(from, "this node has no participant in slot " + slot);
         if (slot < EVALUATOR_OFFSET) { // A worker asks again for what it has missed.
           payload.close();
+          history.undelivered(header);
           dropped.run();
           return;
         }
