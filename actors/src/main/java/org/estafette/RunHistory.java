@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param result with the run's summary
  * @param violations of the guarantees that {@code estafette history check} checks, and vectors that
  *     a run in this JVM has not released; empty if all is well
- * @param pushes as the run has judged them; without a server, the workers' rounds
+ * @param pushes as the run has judged them; without a server, the workers' rounds, and the messages
+ *     that they have refused
  * @param messages what the checker has counted
  */
 @API(status = API.Status.STABLE)

@@ -49,6 +49,9 @@ final class TestRunTest {
     assertThat(history.result().finished()).isTrue();
     assertThat(history.result().summary().workerRestarts()).isEqualTo(1);
     assertThat(history.messages().applied()).isPositive();
+    if (history.messages().servers() == 0) {
+      assertThat(history.result().summary().exchanges().repairs()).isEqualTo(1);
+    }
     assertThat(history.faults())
         .singleElement()
         .satisfies(kill -> {

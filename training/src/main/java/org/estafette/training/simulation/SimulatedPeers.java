@@ -59,6 +59,9 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
   private long stepsBefore;
   private long graph;
 
+  /** Whether a worker has gone since the last graph, so that the next one is a repair. */
+  private boolean lost;
+
   /** Whether a worker that finds no neighbour with the model gets it from the coordinator. */
   private boolean sendsModel;
 
@@ -250,6 +253,7 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
 
   @Override
   public void died(double at, PeerId who) {
+    lost = true;
     peers.remove(who);
     if (leaving.remove(who)) {
       monitor.workers().departs(who, "left gracefully", true);
@@ -320,7 +324,8 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
   public void decided(double at, PeerId who, Decision decision) {
     if (decision instanceof Decision.Rewired r && r.generation() > graph) {
       graph = r.generation();
-      monitor.graph(at, graph, false);
+      monitor.graph(at, graph, lost);
+      lost = false;
     }
     if (decision instanceof Decision.Figure(String name, double value)) {
       monitor.figures(at, who, Map.of(name, value));
