@@ -157,6 +157,7 @@ final class PeerClusterTest {
     assertThat(rounds.stream().map(RunHistory.Push::worker).distinct()).hasSize(4);
     assertThat(summary.exchanges().consensus()).isNotNull().isBetween(0.0, 100.0);
     assertThat(summary.exchanges().fresh()).isPositive();
+    assertThat(history.messages().applied()).isPositive();
     assertThat(summary.exchanges().repairs()).isZero();
     assertThat(summary.workerRestarts()).isZero();
     assertThat(summary.pushes().refused()).doesNotContainKeys("not_finite", "wrong_shape");
@@ -187,6 +188,27 @@ final class PeerClusterTest {
       }
       assertThat(exchanges(coordinator).fresh()).isPositive();
       assertThat(coordinator.port().leased()).as("leased vectors").isZero();
+    }
+  }
+
+  @Test
+  void theHistoryShouldFollowMessagesThroughFaults() throws Exception {
+    TrainingConfig config =
+        tiny("gossip").set("gossip.asynchronous", true).set("tokens", 100_000_000);
+    try (TestRun run = TestRun.inThisJvm(config)) {
+      run.inject("kind = duplicate, probability = 0.5, seconds = 60");
+      run.inject("kind = lose, probability = 0.3, seconds = 60");
+      run.await(RunEvent.of("worker-1", "applied"));
+      run.inject("kind = kill, who = worker-1");
+      run.await(RunEvent.of("kill", "ended"));
+      for (int round = 0; round < 20; round++) {
+        run.await(RunEvent.of("worker-1", "applied"));
+      }
+      RunHistory history = run.stop();
+      assertThat(history.violations()).isEmpty();
+      RunHistory.Messages messages = history.messages();
+      assertThat(List.of(messages.applied(), messages.refused(), messages.lost()))
+          .allMatch(count -> count > 0);
     }
   }
 

@@ -9,8 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.peer.PeerMailbox;
 import org.estafette.history.HistoryListener;
 import org.estafette.history.PeerHistoryChecker;
+import org.estafette.history.Violation;
+import org.estafette.history.Violation.Guarantee;
+import org.estafette.memory.Lease;
 import org.estafette.platform.Folders;
 import org.estafette.training.history.CombinedHistory;
 import org.estafette.training.monitor.RunMonitor;
@@ -70,7 +75,7 @@ final class SimulatedHistoryTest {
   @ValueSource(
       strings = {
         "strategy=async",
-        "strategy=relay",
+        "strategy=gossip mailbox=org.estafette.training.simulation.WitnessMailbox",
         "strategy=relay relay.form=model relay.trees=double topology.kind=binary-tree",
         "strategy=gossip gossip.overlap=true simulation.parameters=100000000",
         "strategy=gossip gossip.asynchronous=true workers.speeds=[1,0.2,1,0.5]",
@@ -94,6 +99,37 @@ final class SimulatedHistoryTest {
     run(true, "strategy=sync simulation.deaths=[{at=12,slot=1,downtime=6}]");
     assertThat(check().violations()).isEmpty();
     assertThat(check().applied()).isPositive();
+  }
+
+  /** Changes a vector that it shares with the sender's other neighbours. */
+  public static final class Halving implements PeerMailbox {
+    public Halving(QueueOptions options) {}
+
+    @Override
+    public void receive(Arrival update, Peers run) {
+      if (update.sender().equals(run.self())) {
+        run.apply(update, 1);
+        return;
+      }
+      try (Lease model = run.take(update)) {
+        model.vector().scale(0.5);
+        run.model().scale(0.5);
+        run.model().axpy(1, model.vector());
+      }
+    }
+
+    @Override
+    public void passOn(Peers run) {
+      run.pass(run.neighbours().to(), run.model(), 1);
+    }
+  }
+
+  @Test
+  void aUsersMailboxThatAltersTheMessagesOfOthersShouldBeDetected() throws IOException {
+    run(true, "strategy=gossip mailbox=\"" + Halving.class.getName() + "\"");
+    assertThat(check().violations())
+        .extracting(Violation::guarantee)
+        .containsOnly(Guarantee.UNALTERED);
   }
 
   @Test

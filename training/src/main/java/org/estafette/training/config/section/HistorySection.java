@@ -21,7 +21,7 @@ public record HistorySection(boolean record, boolean vectors, String folder) {
       Option.flag(
               "history.vectors",
               false,
-              "Also record each push's numbers, for small models: 4/3 of a push's bytes each.")
+              "Also record each update's numbers, for small models: 4/3 of its bytes each.")
           .in(Scope.ADJUSTABLE);
   private static final Option<String> FOLDER =
       Option.text(
