@@ -20,8 +20,8 @@ from typing import TYPE_CHECKING, Any
 from ._version import __version__ as __version__  # noqa: F401
 
 __all__ = [
-    "Error", "Measure", "Run", "RunOver", "Share", "Worker", "attach", "join", "load", "load_into",
-    "train",
+    "Error", "Measure", "Run", "RunOver", "Share", "Sweep", "Worker", "attach", "join", "load",
+    "load_into", "sweep", "train",
 ]
 
 if TYPE_CHECKING:
@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from ._command import Error
     from ._run import Run, train
     from ._share import Share
+    from ._sweep import Sweep, sweep
     from ._worker import Measure, RunOver, Worker, join
 else:
     # Imported on first use, because the command `estafette` is in this package and needs no NumPy.
@@ -38,6 +39,7 @@ else:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         homes = {"attach": "._attach", "load": "._checkpoint", "load_into": "._checkpoint"}
         homes.update(Error="._command", Run="._run", train="._run")
+        homes.update(Sweep="._sweep", sweep="._sweep")
         value = getattr(importlib.import_module(homes.get(name, "._worker"), __name__), name)
         globals()[name] = value
         return value

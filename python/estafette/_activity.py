@@ -15,13 +15,13 @@ MANAGEMENT_SECONDS = 60
 
 def is_active(folder: Path) -> bool:
     """The lock also shows a run that is starting, and heartbeats show one on another machine."""
-    return _is_locked(folder / LOCK) or ((folder / MANAGEMENT).exists() and _beats(folder))
+    return is_locked(folder / LOCK) or ((folder / MANAGEMENT).exists() and _beats(folder))
 
 
 def await_start(folder: Path) -> bool:
     """Waits until an active run takes commands, and returns whether it is still active."""
     beating = 0.0
-    while _is_locked(folder / LOCK) and beating < MANAGEMENT_SECONDS:
+    while is_locked(folder / LOCK) and beating < MANAGEMENT_SECONDS:
         # An older management.json is that of a process that was killed.
         if _changed(folder / MANAGEMENT) >= _changed(folder / LOCK):
             break
@@ -41,7 +41,7 @@ def _changed(file: Path) -> float:
         return 0
 
 
-def _is_locked(file: Path) -> bool:
+def is_locked(file: Path) -> bool:
     try:
         with file.open("rb") as opened:
             return not _can_lock(opened.fileno())

@@ -90,8 +90,9 @@ class Page(Display):
         texts += self._cautions
         wrap = "white-space:pre-wrap;overflow-wrap:anywhere"
         lines = html.escape("\n".join(self._lines))
+        bar = f'<progress max="100" value="{percent:.0f}" style="width:100%"></progress>'
         return (
-            f'<progress max="100" value="{percent:.0f}" style="width:100%"></progress>'
+            (bar if self._progress or summary else "")
             + "".join(f'<pre style="{wrap}">{html.escape(text)}</pre>' for text in texts if text)
             + "".join(_chart(name, points) for name, points in self._curves.items())
             + '<div style="max-height:22em;overflow:auto;display:flex;flex-flow:column-reverse">'

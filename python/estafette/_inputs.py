@@ -42,7 +42,7 @@ def stored(folder: Path, name: str, write: Callable[[Path], object]) -> Path:
 def as_option(name: str, data: Any, folder: Path) -> object:
     """What the command takes in place of the value of the keyword `data` or `validation`."""
     if data is None and name == "validation":
-        warnings.warn("validation is None, so the run behaves as without it", stacklevel=3)
+        warnings.warn("validation is None, so the run behaves as without it", stacklevel=4)
         return None
     if data is None or (isinstance(data, str) and not data):
         raise WrongType(

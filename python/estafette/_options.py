@@ -12,7 +12,7 @@ Words = Union[str, Sequence[str]]
 Score = Union[str, Callable[..., Any]]
 
 
-class TrainOptions(TypedDict, total=False):
+class RunOptions(TypedDict, total=False):
     model: File
     data: Any
     """A path, a name on the Hub, a list of records or of paths, a Dataset or a data frame."""
@@ -32,8 +32,6 @@ class TrainOptions(TypedDict, total=False):
     tokens: int
     seed: int
     set: Mapping[str, object]
-    dry_run: bool
-    explain: Words
     validation: Any
     """As `data`, or a share of it."""
     fields: str | Mapping[str, str]
@@ -43,9 +41,29 @@ class TrainOptions(TypedDict, total=False):
     loss: str
     score: Score
     answer_tokens: int
+    machines: bool
+    regions: str
+    engine: str
+    device: str
+    workers: int
+    threads: int
+    processes: bool
+    faults: File
+    base_format: str
+    stages: int | str
+    paths: str
+    base: File
+    label: str
+    ignore: Words
+    categorical: Words
+    modality: Words
+
+
+class TrainOptions(RunOptions, total=False):
+    dry_run: bool
+    explain: Words
     job: bool
     route: str
-    machines: bool
     invite: bool
     members: bool
     host: str
@@ -54,25 +72,18 @@ class TrainOptions(TypedDict, total=False):
     keys: File
     open: bool
     join: str
-    regions: str
-    engine: str
-    device: str
-    workers: int
-    threads: int
-    processes: bool
     standby: int
-    faults: File
-    base_format: str
-    stages: int | str
-    paths: str
-    base: File
     init: File
-    label: str
-    ignore: Words
-    categorical: Words
-    modality: Words
     site: File | Sequence[File]
     verbose: bool
+
+
+class SweepOptions(RunOptions, total=False):
+    range: Mapping[str, str]
+    trials: int
+    time: str
+    metric: str
+    real: bool
 
 
 class GenerateOptions(TypedDict, total=False):

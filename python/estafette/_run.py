@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import json
 import sys
-import threading
 import time
 import warnings
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Mapping
 
 from . import _activity, _command, _display, _inputs
 from ._functions import Functions
@@ -28,42 +27,43 @@ def train(
     With `wait=False`, it returns once the run has begun. `callback` gets each row of metrics.jsonl.
     An interrupt saves a checkpoint, and a refusal raises `estafette.Error`.
     """
-    given: dict[str, Any] = dict(options)
-    out = Path(given["out"]).absolute() if given.get("out") else None
-    inputs = (out.parent if out else Path("runs").absolute()) / ".inputs"
-    functions = Functions()
-    written: dict[str, str] = {}
-    for name in "data", "validation":
-        if name in given:
-            given[name] = _inputs.as_option(name, given[name], inputs)
-            if isinstance(given[name], Path) and inputs in given[name].parents:
-                written[str(given[name])] = f"{name}=... (whose rows count from 1 here)"
-    launch = "nodes_only", "processes", "standby"
-    again = [f"{name}={given[name]!r}" for name in launch if given.get(name) is not None]
-    for name in "reward", "score":
-        each = given[name] if isinstance(given.get(name), (list, tuple)) else [given.get(name)]
-        if any(map(callable, each)):
-            again.append(f"{name}=...")
-        given[name] = functions.as_option(given.get(name), inputs)
+    given = Given(options)
+    out, keys = given.out, options.get("set") or {}
     if not wait or sys.platform == "win32":
-        given["set"] = {"management.writes": True, **(given.get("set") or {})}
-    arguments = ["train", "--plain", *([] if conf is None else [str(conf)]), *words(given)]
+        given.options["set"] = {"management.writes": True, **keys}
+    launch = {name: options.get(name) for name in ("nodes_only", "processes", "standby")}
+    again = [f"{name}={value!r}" for name, value in launch.items() if value is not None]
+    arguments = ["train", "--plain", *([] if conf is None else [str(conf)]), *words(given.options)]
     resumable = [out] if out else []
-    if given.get("resume") and not out:
-        runs = Path((given.get("set") or {}).get("run.folder", "runs"))
-        resumable = [Path(conf or "."), *runs.glob("*")]
+    if options.get("resume") and not out:
+        resumable = [Path(conf or "."), *Path(str(keys.get("run.folder", "runs"))).glob("*")]
         out = Path(conf).absolute() if conf is not None and Path(conf).is_dir() else None
-    training = Training(arguments, out, resumable, functions, callback, written, again)
-    try:
-        training.follow(training.ended if wait else training.begun)
-    except KeyboardInterrupt:
-        training.stop()
-        training.follow(training.ended)
-        raise
-    threading.Thread(target=training.follow, args=[training.ended], daemon=True).start()
-    if training.ended.is_set():
-        training.wait()
+    training = Training(
+        arguments, out, resumable, given.functions, callback, given.written, again + given.again)
+    training.attend(wait)
     return Run(training.folder or "runs", training)
+
+
+class Given:
+    """The keywords of a call, with files in place of the data and the functions in memory."""
+
+    def __init__(self, options: Mapping[str, Any]) -> None:
+        self.options = given = dict(options)
+        self.out = Path(given["out"]).absolute() if given.get("out") else None
+        self.functions = Functions()
+        self.written: dict[str, str] = {}
+        self.again: list[str] = []
+        inputs = (self.out.parent if self.out else Path("runs").absolute()) / ".inputs"
+        for name in "data", "validation":
+            if name in given:
+                given[name] = _inputs.as_option(name, given[name], inputs)
+                if isinstance(given[name], Path) and inputs in given[name].parents:
+                    self.written[str(given[name])] = f"{name}=... (whose rows count from 1 here)"
+        for name in "reward", "score":
+            each = given[name] if isinstance(given.get(name), (list, tuple)) else [given.get(name)]
+            if any(map(callable, each)):
+                self.again.append(f"{name}=...")
+            given[name] = self.functions.as_option(given.get(name), inputs)
 
 
 class Run:

@@ -84,6 +84,18 @@ class Training:
                 return each
         return None
 
+    def attend(self, to_end: bool) -> None:
+        """Follows the command here until it has ended or begun, and then in another thread."""
+        try:
+            self.follow(self.ended if to_end else self.begun)
+        except KeyboardInterrupt:
+            self.stop()
+            self.follow(self.ended)
+            raise
+        threading.Thread(target=self.follow, args=[self.ended], daemon=True).start()
+        if self.ended.is_set():
+            self.wait()
+
     def wait(self) -> None:
         """Until another thread has followed the command to its end. It raises its failure."""
         while not self.ended.wait(0.2):
@@ -114,14 +126,16 @@ class Training:
             succeeded = closed and self.process.returncode in (0, INTERRUPTED)
             self._display.refresh(summary_in(self.folder) if succeeded else None, closed)
             if closed:
-                # A command that is stopped while it starts has not yet taken over the signal.
-                cancelled = self._stopped and self.process.returncode == TERMINATED
-                if not succeeded and not cancelled and self.failure is None:
+                if not succeeded and not self._cancelled() and self.failure is None:
                     output = "\n".join(self._latest)
                     for file, name in self._written.items():
                         output = output.replace(f"data {file}", name).replace(file, name)
                     self.failure = _command.Error(output, self.process.returncode)
                 self.ended.set()
+
+    def _cancelled(self) -> bool:
+        """A command that is stopped while it starts has not yet taken over the signal."""
+        return self._stopped and self.process.returncode == TERMINATED
 
     def _show(self, line: str) -> None:
         if self.folder is not None:

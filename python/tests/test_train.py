@@ -21,6 +21,7 @@ HELP = Path(__file__).parents[2] / "conf/help.txt"
 
 @pytest.mark.parametrize("command, keywords, others", [
     ("train", _options.TrainOptions, {"plain", "json"}),
+    ("sweep", _options.SweepOptions, {"plain", "json"}),
     ("generate", _options.GenerateOptions, {"prompt"}),
     ("checkpoint export", _options.ExportOptions, set()),
 ])
