@@ -1,5 +1,7 @@
 package org.estafette.algorithm.peer;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +21,9 @@ import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkTimes;
+import org.estafette.history.Findings;
+import org.estafette.history.PeerEvent;
+import org.estafette.history.PeerHistoryChecker;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,6 +40,7 @@ final class PeerDealsTest implements PeerLedger.Workers {
   private final List<String> lines = new ArrayList<>();
   private final Map<PeerId, List<AssignedRound>> hands = new HashMap<>();
   private final Map<PeerId, Long> reported = new HashMap<>();
+  private final List<PeerEvent> history = new ArrayList<>();
   private RunCoordinator coordinator;
   private PeerLedger ledger;
   private Loop loop = new Loop(0, 20, 0);
@@ -75,13 +81,20 @@ final class PeerDealsTest implements PeerLedger.Workers {
         mean(worker, at, event == 3);
       } else if (event == 6 || coordinator.position() >= loop.end()) {
         loop = RecordedDeals.after(loop, random);
-        coordinator.open(loop);
-        ledger.assignToIdle(at);
+        if (choice.equals(LoopLedger.CHOICE)) {
+          ledger.open(loop, at);
+        } else {
+          ledger.assignToIdle(at);
+        }
       } else {
         report(worker, at);
       }
     }
     RecordedDeals.check(name, lines);
+    Findings findings = new Findings();
+    PeerHistoryChecker.check(
+        List.of(new PeerHistoryChecker.Part(1, history, true, true)), findings);
+    assertThat(findings.violations()).isEmpty();
   }
 
   private KnownPeer member(PeerId id, boolean divides) {
@@ -135,6 +148,11 @@ final class PeerDealsTest implements PeerLedger.Workers {
   @Override
   public void release(PeerId worker) {
     lines.add(worker + " may go");
+  }
+
+  @Override
+  public void entered(LedgerEntry entry) {
+    history.add(new PeerEvent.Entered(0, entry));
   }
 
   @Override

@@ -108,6 +108,9 @@ public final class CombinedHistory {
     for (Path folder : folders) {
       Path files =
           Files.isDirectory(folder.resolve("history")) ? folder.resolve("history") : folder;
+      if (!Files.isDirectory(files)) {
+        throw new IOException(folder + " is no folder (expected that of a run, or of its history)");
+      }
       for (Path file : Folders.list(files).stream().sorted().toList()) {
         String name = file.getFileName().toString();
         if (name.endsWith(".jsonl")
