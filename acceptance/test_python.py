@@ -58,16 +58,17 @@ def test_a_list_and_a_closure_train_a_model() -> None:
 
 def test_an_experiment_is_stopped_resumed_and_read_as_rows() -> None:
     Path("my.conf").write_text("""
-        estafette { tokens = 640, device = cpu, workers.count = 2, evaluation.batches = 1 }
+        estafette { device = cpu, workers.count = 2, evaluation.batches = 1 }
         estafette.model { batch = 2, context = 8, gpt { layers = 1, heads = 1, width = 8 } }
-        experiment { variants { "=1, 2" {} }, grid { inner.rate = [0.001, 0.03] }, seeds = 2 }""")
+        experiment { variants { "=1, 2" {} }, grid { tokens = [64, 1600] }, seeds = 2 }""")
     texts = [f"Tom saw {n} cats, and then {n + 1} dogs." for n in range(400)]
     begun = estafette.sweep("my.conf", data=texts, wait=False)
     assert len(begun.stop().trials) < 4
     result = estafette.sweep(resume=True)
     assert result.folder == begun.folder
-    assert [(row["rank"], row["variant"], row["inner.rate"]) for row in result.table] == [
-        (1, "=1, 2", 0.03), (2, "=1, 2", 0.001)]
+    assert [(row["rank"], row["variant"], row["tokens"]) for row in result.table] == [
+        (1, "=1, 2", 1600), (2, "=1, 2", 64)]
+    assert {row["planned_tokens"] for row in result.curves} == {64, 1600}
     last = {row["trial"]: row["validation_loss"] for row in estafette.Sweep(result.folder).curves}
     assert last == {row["trial"]: row["validation_loss"] for row in result.trials}
     assert result.table[0]["loss"] == pytest.approx((last[2] + last[4]) / 2)

@@ -36,8 +36,10 @@ record Curves(SweepFolder folder) {
 
   /** A row for each point of each trial that has run. */
   String csv(Design design, List<Trial> trials) {
-    StringBuilder csv =
-        new StringBuilder(SweepReport.line(Standings.heads(design)).strip() + COLUMNS);
+    List<String> heads = Standings.heads(design);
+    // A grid may have the key tokens, and no two columns may have the same name.
+    heads.replaceAll(head -> head.equals("tokens") ? "planned_tokens" : head);
+    StringBuilder csv = new StringBuilder(SweepReport.line(heads).strip() + COLUMNS);
     for (Trial trial : trials) {
       String start = SweepReport.line(Standings.start(design, trial)).strip();
       for (Metric.ProgressPoint p : of(trial)) {
