@@ -30,7 +30,9 @@ final class TinyTask {
         .set("evaluation.batches", 4)
         .set("evaluation.sample", 0)
         .set("channel.term", "512KiB")
-        .set("management.port", 0);
+        .set("management.port", 0)
+        // Otherwise a cluster of one node waits for a second at its end.
+        .set("akka.cluster.singleton.hand-over-retry-interval", "200ms");
   }
 
   private static Path writeText() throws IOException {

@@ -70,11 +70,12 @@ final class PeerClusterTest {
     }
   }
 
-  private static TrainingConfig tiny(String strategy) {
+  private TrainingConfig tiny(String strategy) {
     return TrainingConfig.tiny()
         .set("workers.count", 4)
         .set("strategy", strategy)
-        .set("management.enabled", false);
+        .set("management.enabled", false)
+        .folder(dir.resolve("run"));
   }
 
   private static RunHistory train(TrainingConfig config) throws Exception {
@@ -344,7 +345,7 @@ final class PeerClusterTest {
 
   @Test
   void shouldContinueFromTheMeanOfAResumedRun() throws Exception {
-    Path folder = train(tiny("relay").folder(dir.resolve("run"))).result().folder();
+    Path folder = train(tiny("relay")).result().folder();
     RunHistory resumed = train(TrainingConfig.resume(folder).set("tokens", 15_360));
     assertThat(resumed.result().summary().tokens()).isBetween(15_360L, 16_640L);
     // They start from the trained parameters, not from the seed.
