@@ -29,6 +29,7 @@ NIGHTLY = {
     "train-a-mixture-of-paths", "train-on-tables", "train-on-your-gpu", "train-on-your-text",
     "train-over-a-slow-link", "train-with-a-reward", "train-with-pytorch", "write-a-codec",
     "write-a-mailbox", "will-it-help", "train-an-nd4j-graph", "write-a-fault-test",
+    "compare-your-mailbox",
 }
 
 

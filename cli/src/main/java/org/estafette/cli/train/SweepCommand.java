@@ -25,6 +25,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.method.ConfiguredFaults;
 import org.estafette.training.method.ConfiguredMailbox;
 import org.estafette.training.migration.EarlierTrials;
 import org.estafette.training.plan.Measure;
@@ -261,9 +262,11 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
         try (RunInputs inputs = run.openInputs(new ReadProgressPrinter(out, true), _ -> {});
             RunParts parts = RunBuilder.build(inputs)) {
           ConfiguredMailbox.check(parts.config());
+          ConfiguredFaults.plan(parts.config());
         }
       } catch (ConfigException e) {
-        String why = String.valueOf(e.getMessage()).replace("(--set ", "(in the experiment, ");
+        String why =
+            String.valueOf(e.getMessage()).replaceAll(" \\((--set \\S+|atPath\\S+)\\)", "");
         throw new ConfigException("variant " + design.cell(trial).name() + ": " + why, e);
       }
     }

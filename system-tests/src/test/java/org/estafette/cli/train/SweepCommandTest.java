@@ -208,6 +208,7 @@ final class SweepCommandTest {
           grid.inner.rate = [0.1, -1]      | inner.rate=-1
           mailbox = org.example.Missing    | org.example.Missing
           outer.rule = org.example.Missing | org.example.Missing
+          faults { enabled = true, plan = absent } | absent
           workers.count = 3                | --workers is given
           """)
   void aMistakeInALaterVariantShouldBeRefusedBeforeTheFirstTrial(String keys, String message)

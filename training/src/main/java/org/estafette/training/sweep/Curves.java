@@ -1,6 +1,7 @@
 package org.estafette.training.sweep;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,9 @@ record Curves(SweepFolder folder) {
   Chart chart(Comparison comparison, String axis) {
     Map<String, List<NavigableMap<Double, Double>>> bands = new LinkedHashMap<>();
     Set<Double> at = new TreeSet<>();
-    for (Comparison.Row row : comparison.leaders().stream().limit(MOST_BANDS).toList()) {
+    // The file's order keeps each variant's colour when the ranking changes.
+    Comparator<Comparison.Row> order = Comparator.comparing(r -> r.trials().getFirst().number());
+    for (var row : comparison.leaders().stream().limit(MOST_BANDS).sorted(order).toList()) {
       List<NavigableMap<Double, Double>> seeds =
           row.trials().stream().map(t -> validations(t, comparison.goal(), axis)).toList();
       at.addAll(seeds.getFirst().keySet());
