@@ -64,6 +64,7 @@ def test_an_experiment_that_was_killed_has_the_curves_of_one_on_a_single_core(
     folder = estafette.folder / "parts"
     first = estafette.start("sweep", conf, "--out", folder)
     first.until((folder / "trials/4/config.conf").exists, "its fourth trial")
+    first.until((folder / "trials.jsonl").exists, "the end of a trial")
     first.process.kill()
     first.wait(None)
     ended = (folder / "trials.jsonl").read_text().splitlines()

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.Failures;
 import org.estafette.cli.process.InterruptHandler;
@@ -230,7 +231,8 @@ final class SweepLoop {
     }
     checkScore(trial);
     checkInputs(number);
-    List<Trial> candidates = standings().best().map(b -> List.of(b, trial)).orElse(List.of(trial));
+    List<Trial> candidates =
+        Stream.concat(standings().bestOfEach().stream(), Stream.of(trial)).toList();
     record(trial);
     runner.cautions(number).stream()
         .filter(cautions::add)
@@ -245,6 +247,7 @@ final class SweepLoop {
   }
 
   private void record(Trial trial) throws IOException {
+    folder.keepPoints(trial.number());
     trials.put(trial.number(), trial);
     folder.record(ended());
     spent += (System.nanoTime() - counted) / 1e9;
@@ -318,9 +321,10 @@ final class SweepLoop {
 
   /** However long the sweep, the disk holds only the models of the best and the current trials. */
   private void keepOnlyBest(List<Trial> candidates) throws IOException {
-    int best = standings().best().map(Trial::number).orElse(0);
+    // The luckiest trial need not belong to the variant with the best mean, so each keeps one.
+    List<Trial> best = standings().bestOfEach();
     for (Trial trial : candidates) {
-      if (trial.number() != best) {
+      if (!best.contains(trial)) {
         folder.shrink(trial.number());
       }
     }

@@ -102,7 +102,8 @@ final class FileRuns {
   /** What all cells share, with these keys, for the seed of that index. */
   RunConfig config(Map<String, String> keys, int index, double share) {
     Map<String, String> own = new HashMap<>(keys);
-    own.put("seed", Long.toString(effort.seed() + 1 + index));
+    // The stride keeps two values of --seed from sharing a run.
+    own.put("seed", Long.toString(seeds() * effort.seed() + 1 + index));
     if (!text.isEmpty()) {
       own.put("data.path", ConfigUtil.quoteString(text));
     }

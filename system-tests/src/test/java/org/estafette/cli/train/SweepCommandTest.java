@@ -13,6 +13,7 @@ import org.estafette.cli.InProcessCli;
 import org.estafette.cli.InProcessCli.Result;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.model.PretrainedModelsTest;
+import org.estafette.platform.Platform;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.sweep.SweepFolder;
 import org.estafette.training.sweep.Trial;
@@ -182,6 +183,9 @@ final class SweepCommandTest {
     assertThat(begun.out()).as(begun.err()).contains("one seed ranks nothing");
     String first = Files.readString(folder.resolve("trials.jsonl"));
 
+    assertThat(folder.resolve("trials/1/checkpoints")).isNotEmptyDirectory();
+    String curves = Files.readString(folder.resolve("curves.csv"));
+    Platform.current().files().deleteTree(folder.resolve("trials"));
     Path file = experiment(variants + "seeds = 2");
     assertThat(sweep(folder, file.toString(), "--resume").out())
         .containsPattern("1 +fast +best mean");
@@ -189,7 +193,10 @@ final class SweepCommandTest {
         .content()
         .contains("2,finished,fast,1," + at("0.3").validationLoss());
     assertThat(folder.resolve("trials.jsonl")).content().startsWith(first).hasLineCount(4);
-    assertThat(folder.resolve("curves.csv")).content().contains("4,finished,fast,2,");
+    assertThat(folder.resolve("curves.csv"))
+        .content()
+        .startsWith(curves)
+        .contains("4,finished,fast,2,");
     assertThat(folder.resolve("best.conf")).content().startsWith("# Trial 2 ");
 
     for (String other : List.of(variants + "seeds = 1", "variants.slow {}, seeds = 2")) {

@@ -16,6 +16,9 @@ public final class ChartImage {
       List.of(
           "#2463d6", "#c2510f", "#0b8068", "#8446c4", "#c98a0a", "#0d8fb3", "#d1437f", "#69748a");
 
+  /** A pattern for each round through the colours. */
+  private static final List<String> DASHES = List.of("", "7 3", "2 2", "8 2 2 2");
+
   private static final int WIDTH = 640;
   private static final int LEFT = 60;
   private static final int RIGHT = 610;
@@ -83,7 +86,7 @@ public final class ChartImage {
     }
     for (long i = y.first(); i <= y.last(); i++) {
       double at = y.place(y.tick(i), BOTTOM, TOP);
-      line(List.of(point(LEFT, at), point(RIGHT, at)), "#e5e5e5", 1);
+      line(List.of(point(LEFT, at), point(RIGHT, at)), "#e5e5e5", 1, "");
       text(LEFT - 8, at + 4, "end", label(y.tick(i)));
     }
     int left = LEFT;
@@ -91,19 +94,20 @@ public final class ChartImage {
     for (int s = 0; s < chart.series().size(); s++) {
       Chart.Series series = chart.series().get(s);
       String colour = COLOURS.get(s % COLOURS.size());
+      String dashes = DASHES.get(s / COLOURS.size() % DASHES.size());
       List<String> band = points(series.low());
       band.addAll(points(series.high()).reversed());
       if (!band.isEmpty()) {
         svg.append("<polygon points='" + String.join(" ", band) + "' fill='" + colour)
             .append("' fill-opacity='.2'/>\n");
       }
-      line(points(series.y()), colour, 2);
+      line(points(series.y()), colour, 2, dashes);
       int width = 44 + 7 * series.name().length();
       if (left > LEFT && left + width > WIDTH) {
         left = LEFT;
         legend += 18;
       }
-      line(List.of(point(left, legend), point(left + 20, legend)), colour, 3);
+      line(List.of(point(left, legend), point(left + 20, legend)), colour, 3, dashes);
       text(left + 26, legend + 4, "start", series.name());
       left += width;
     }
@@ -141,8 +145,9 @@ public final class ChartImage {
     return String.format(Locale.ROOT, "%.1f,%.1f", x, y);
   }
 
-  private void line(List<String> points, String colour, int width) {
+  private void line(List<String> points, String colour, int width, String dashes) {
     svg.append("<polyline points='" + String.join(" ", points) + "' fill='none' stroke='" + colour)
+        .append(dashes.isEmpty() ? "" : "' stroke-dasharray='" + dashes)
         .append("' stroke-width='" + width + "'/>\n");
   }
 

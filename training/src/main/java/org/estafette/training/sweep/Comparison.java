@@ -62,10 +62,8 @@ public record Comparison(ExperimentDesign design, Measure goal, int seeds, List<
     for (int i : IntStream.range(0, seeds == 0 ? 0 : cells).toArray()) {
       byCell.add(bySeed.values().stream().map(seed -> seed.get(i)).toList());
     }
-    if (seeds > 1) {
-      // A cell that lacks a result has the mean NaN, which comes last.
-      byCell.sort(Comparator.comparingDouble(cell -> goal.signed(mean(cell, t -> t.result(goal)))));
-    }
+    // A cell that lacks a result has the mean NaN, which comes last.
+    byCell.sort(Comparator.comparingDouble(cell -> goal.signed(mean(cell, t -> t.result(goal)))));
     double tail = LEVEL / Math.max(2, cells * (cells - 1));
     double t = new TDistribution(Math.max(1, seeds - 1)).inverseCumulativeProbability(1 - tail);
     boolean alone = design.cells().getFirst().variant().equals(design.cells().getLast().variant());

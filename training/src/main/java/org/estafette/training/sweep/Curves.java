@@ -28,11 +28,13 @@ record Curves(SweepFolder folder) {
   private static final String COLUMNS =
       ",seconds,steps,tokens,train_loss,validation_loss,validation_accuracy,score,validated_tokens\n";
 
-  /** More bands could not be told apart. */
-  private static final int MOST_BANDS = 8;
+  /** Eight colours in four patterns; more bands could not be told apart. */
+  private static final int MOST_BANDS = 32;
 
   private List<Metric.ProgressPoint> of(Trial trial) {
-    return Uncheck.get(() -> FolderContents.load(folder.run(trial.number()))).progress().toList();
+    return Uncheck.get(() -> FolderContents.load(folder.points(trial.number())))
+        .progress()
+        .toList();
   }
 
   /** A row for each point of each trial that has run. */
@@ -75,14 +77,20 @@ record Curves(SweepFolder folder) {
     Set<Double> at = new TreeSet<>();
     // The file's order keeps each variant's colour when the ranking changes.
     Comparator<Comparison.Row> order = Comparator.comparing(r -> r.trials().getFirst().number());
-    for (var row : comparison.leaders().stream().limit(MOST_BANDS).sorted(order).toList()) {
+    List<Comparison.Row> leaders = comparison.leaders();
+    for (var row : leaders.stream().limit(MOST_BANDS).sorted(order).toList()) {
       List<NavigableMap<Double, Double>> seeds =
-          row.trials().stream().map(t -> validations(t, comparison.goal(), axis)).toList();
-      at.addAll(seeds.getFirst().keySet());
-      seeds.stream()
-          .filter(seed -> !seed.isEmpty())
-          .forEach(seed -> at.addAll(List.of(seed.firstKey(), seed.lastKey())));
-      bands.put(row.cell().name() + (row.mean() == null ? ": " + row.verdict() : ""), seeds);
+          row.trials().stream()
+              .map(t -> validations(t, comparison.goal(), axis))
+              .filter(seed -> !seed.isEmpty())
+              .toList();
+      seeds.stream().findFirst().ifPresent(seed -> at.addAll(seed.keySet()));
+      seeds.forEach(seed -> at.addAll(List.of(seed.firstKey(), seed.lastKey())));
+      String drawn =
+          seeds.size() < comparison.seeds()
+              ? ": curves of " + seeds.size() + " in " + comparison.seeds()
+              : "";
+      bands.put(row.cell().name() + (row.mean() == null ? ": " + row.verdict() : drawn), seeds);
     }
     List<Chart.Series> series = new ArrayList<>();
     bands.forEach((name, seeds) -> {
@@ -92,14 +100,18 @@ record Curves(SweepFolder folder) {
       for (double x : at) {
         // A seed without a value makes all three NaN, so a band ends with its shortest seed.
         var values = seeds.stream().mapToDouble(seed -> between(seed, x)).summaryStatistics();
-        band.y().add(values.getAverage());
+        band.y().add(values.getSum() / values.getCount());
         band.low().add(values.getMin());
         band.high().add(values.getMax());
       }
       series.add(band);
     });
+    String cut =
+        leaders.size() > MOST_BANDS
+            ? " (only the best " + MOST_BANDS + " of " + leaders.size() + " are drawn)"
+            : "";
     return new Chart(
-        Chart.Axis.of(axis.equals("time") ? "seconds" : axis + " of all workers", false),
+        Chart.Axis.of((axis.equals("time") ? "seconds" : axis + " of all workers") + cut, false),
         Chart.Axis.of(comparison.goal().label(), false),
         List.copyOf(at),
         series);

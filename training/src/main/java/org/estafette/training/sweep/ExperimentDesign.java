@@ -13,7 +13,12 @@ import java.util.stream.Stream;
  */
 public record ExperimentDesign(List<Cell> cells, long firstSeed, int seeds, String against)
     implements Design {
-  /** A variant with the keys that it sets, and with one value for each key of its grid. */
+  /**
+   * A variant with one value for each key of its grid.
+   *
+   * @param keys all that it sets, as {@code --set} takes them
+   * @param grid the values of its grid as they are shown, without quotes
+   */
   public record Cell(String variant, Map<String, String> keys, Map<String, String> grid) {
     /** Such as "diloco inner.rate=0.01". */
     public String name() {
@@ -28,7 +33,9 @@ public record ExperimentDesign(List<Cell> cells, long firstSeed, int seeds, Stri
 
   @Override
   public Map<String, String> values(int trial) {
-    return completed(Map.of("variant", cell(trial).variant()), trial);
+    Map<String, String> values = new LinkedHashMap<>(Map.of("variant", cell(trial).variant()));
+    values.putAll(cell(trial).grid());
+    return completed(values, trial);
   }
 
   @Override
@@ -38,7 +45,7 @@ public record ExperimentDesign(List<Cell> cells, long firstSeed, int seeds, Stri
 
   private Map<String, String> completed(Map<String, String> first, int trial) {
     Map<String, String> all = new LinkedHashMap<>(first);
-    all.putAll(cell(trial).grid());
+
     all.put("seed", String.valueOf(firstSeed + (trial - 1) / cells.size()));
     return all;
   }

@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
@@ -69,13 +68,20 @@ public record ExperimentFile(Path file, Config block) {
       List<String> twice = grid.keySet().stream().filter(keys::containsKey).toList();
       require(
           twice.isEmpty(), own.root(), name + " sets and lists " + twice, "only one of the two");
-      Map<String, String> fixed = new TreeMap<>();
-      keys.forEach((key, value) -> fixed.put(key, text(value)));
-      points(grid).limit(most + 1L).forEach(point -> cells.add(new Cell(name, fixed, point)));
+      points(grid).limit(most + 1L).forEach(point -> cells.add(cell(name, keys, point)));
       require(
           cells.size() <= most, block.root(), "too many trials", "at most " + Budget.MAX_TRIALS);
     }
     return new ExperimentDesign(cells, firstSeed, seeds, against);
+  }
+
+  private static Cell cell(
+      String variant, Map<String, ConfigValue> keys, Map<String, ConfigValue> point) {
+    Map<String, String> all = new TreeMap<>();
+    Map<String, String> grid = new TreeMap<>();
+    Stream.of(keys, point).forEach(map -> map.forEach((key, value) -> all.put(key, text(value))));
+    point.forEach((key, value) -> grid.put(key, shown(value)));
+    return new Cell(variant, all, grid);
   }
 
   private static String word(Config all, String key, String form, String expected) {
@@ -85,15 +91,13 @@ public record ExperimentFile(Path file, Config block) {
   }
 
   /** Every combination of the lists' values. */
-  private static Stream<Map<String, String>> points(Map<String, ConfigValue> grid) {
-    Stream<Map<String, String>> points = Stream.of(Map.of());
+  private static Stream<Map<String, ConfigValue>> points(Map<String, ConfigValue> grid) {
+    Stream<Map<String, ConfigValue>> points = Stream.of(Map.of());
     for (Map.Entry<String, ConfigValue> axis : grid.entrySet()) {
-      List<String> values =
-          axis.getValue() instanceof ConfigList list
-              ? list.stream().map(ExperimentFile::text).toList()
-              : List.of();
+      List<ConfigValue> values = axis.getValue() instanceof ConfigList list ? list : List.of();
       require(
-          !values.isEmpty() && Set.copyOf(values).size() == values.size(),
+          !values.isEmpty()
+              && values.stream().map(ExperimentFile::shown).distinct().count() == values.size(),
           axis.getValue(),
           "the grid has " + axis.getKey() + " = " + text(axis.getValue()),
           "a list of different values, such as [0.1, 0.3]");
@@ -101,7 +105,7 @@ public record ExperimentFile(Path file, Config block) {
           points.flatMap(point ->
               values.stream()
                   .map(value -> {
-                    Map<String, String> longer = new TreeMap<>(point);
+                    Map<String, ConfigValue> longer = new TreeMap<>(point);
                     longer.put(axis.getKey(), value);
                     return longer;
                   }));
@@ -149,6 +153,13 @@ public record ExperimentFile(Path file, Config block) {
   private static String text(ConfigValue value) {
     String json = value.render(ConfigRenderOptions.concise());
     return json.matches("(?!null$)\"?[\\w.+-]+\"?") ? value.atKey("v").getString("v") : json;
+  }
+
+  /** A text is shown without its quotes, unless it would be invisible or break a line. */
+  private static String shown(ConfigValue value) {
+    return value.unwrapped() instanceof String words && !words.isBlank() && words.matches("\\P{C}+")
+        ? words
+        : text(value);
   }
 
   private static Config section(ConfigValue value, String what) {

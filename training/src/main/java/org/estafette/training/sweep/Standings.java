@@ -2,9 +2,11 @@ package org.estafette.training.sweep;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.search.Tunability;
@@ -39,6 +41,15 @@ public record Standings(Design design, Measure goal, List<Trial> trials) {
   /** Empty while no trial has a result. */
   public Optional<Trial> best() {
     return ranked().stream().findFirst().filter(trial -> trial.result(goal) != null);
+  }
+
+  /** The best trial of each variant of an experiment, or else the best of all. */
+  public List<Trial> bestOfEach() {
+    Set<String> seen = new HashSet<>();
+    return ranked().stream()
+        .filter(trial ->
+            trial.result(goal) != null && seen.add(trial.values().getOrDefault("variant", "")))
+        .toList();
   }
 
   /** Empty while no trial has a result. */

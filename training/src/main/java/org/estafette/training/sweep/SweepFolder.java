@@ -18,20 +18,22 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.format.data.folder.FolderScanner;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.record.FolderContents;
 import org.estafette.training.record.PrivateFolder;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder of a sweep, which one process holds at a time. Its state is the plan and the list of
- * trials, and each is replaced in one step. All else can be made again from these and the best
- * trial's run, so the process may die anywhere.
+ * The folder of a sweep, which one process holds at a time. Its state is the plan, the list of
+ * trials and their points, and each file is replaced in one step. All else can be made again from
+ * these, so the process may die anywhere.
  */
 public final class SweepFolder implements AutoCloseable {
   private static final String PREFIX = "sweep-";
@@ -52,6 +54,7 @@ public final class SweepFolder implements AutoCloseable {
           "trials",
           "trials.csv",
           "trials.jsonl",
+          "points",
           "curves.csv",
           "table.csv",
           "figure.svg");
@@ -166,6 +169,34 @@ public final class SweepFolder implements AutoCloseable {
   /** The run folder of a trial. */
   public RunFolder run(int trial) {
     return new RunFolder(runs().resolve(String.valueOf(trial)));
+  }
+
+  /** The configuration and the points of a trial that has ended, which outlast {@link #runs}. */
+  RunFolder points(int trial) throws IOException {
+    // Earlier releases kept no such copy.
+    if (!Files.exists(copyOf(trial).metrics())) {
+      keepPoints(trial);
+    }
+    return copyOf(trial);
+  }
+
+  /** Copies those from the trial's run, and replaces the ones of an earlier attempt. */
+  public void keepPoints(int trial) throws IOException {
+    RunFolder run = run(trial);
+    RunFolder copy = copyOf(trial);
+    Platform.current().files().deleteTree(copy.path());
+    if (Files.exists(run.path())) {
+      Files.createDirectories(copy.path());
+      if (Files.exists(run.config())) {
+        replace(copy.config(), Files.readString(run.config()));
+      }
+      Stream<String> lines = FolderContents.load(run).progress().map(p -> Json.line(p) + "\n");
+      replace(copy.metrics(), lines.collect(Collectors.joining()));
+    }
+  }
+
+  private RunFolder copyOf(int trial) {
+    return new RunFolder(path.resolve("points").resolve(String.valueOf(trial)));
   }
 
   /** What a trial has printed. */

@@ -53,10 +53,10 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
   /** Writes all files. */
   public void write() throws IOException {
     Optional<Trial> best = winner();
+    // An earlier release's sweep has no copy of a trial whose folder the user has deleted.
     if (best.isEmpty()) {
       Files.deleteIfExists(best());
-    } else if (Files.exists(folder.run(best.get().number()).config())) {
-      // A user may have deleted the trials' folders to save space.
+    } else if (Files.exists(folder.points(best.get().number()).config())) {
       RunFolder.replace(best(), configuration(best.get()));
     }
     Curves curves = new Curves(folder);
@@ -110,7 +110,7 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
             .flatMap(value -> (value.getKey() + " = " + value.getValue()).lines())
             .map(line -> "#   " + line + "\n")
             .collect(Collectors.joining())
-        + Files.readString(folder.run(best.number()).config());
+        + Files.readString(folder.points(best.number()).config());
   }
 
   private String csv() {

@@ -76,7 +76,10 @@ final class ComparisonTest {
   @Test
   void aSeedShouldCountOnlyOnceAllHaveRunItAndOneShouldRankNothing() {
     assertThat(lines(compare(Measure.LOSS, "ab", 2, 1, 0)))
-        .containsExactly("null a one seed ranks nothing", "null b one seed ranks nothing");
+        .containsExactly("null b one seed ranks nothing", "null a one seed ranks nothing");
+    assertThat(compare(Measure.LOSS, "aab", 3, 1, 2).leaders())
+        .extracting(row -> row.cell().name())
+        .containsExactly("a cell=1", "b cell=2");
     assertThat(compare(Measure.LOSS, "ab", 2).rows()).isEmpty();
   }
 

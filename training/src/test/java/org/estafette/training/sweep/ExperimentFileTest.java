@@ -72,6 +72,15 @@ final class ExperimentFileTest {
     assertThat(keys.getDoubleList("workers.speeds")).containsExactly(1.0, 0.5);
   }
 
+  @Test
+  void aGridsTextShouldBeShownWithoutQuotesAndSetWithThem() throws IOException {
+    ExperimentDesign design = read("grid.name = [\"a/b # c\"]");
+    assertThat(design.cell(1).name()).isEqualTo("base name=a/b # c");
+    assertThat(design.values(1)).containsEntry("name", "a/b # c");
+    assertThat(ConfigReader.set(design.settings(1)).tree().getString("estafette.name"))
+        .isEqualTo("a/b # c");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
