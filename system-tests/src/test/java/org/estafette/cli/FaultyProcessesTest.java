@@ -180,7 +180,11 @@ final class FaultyProcessesTest {
   void shouldRepairTheTreeAroundAnInnerWorkerThatIsKilledAndAttachItsReplacement()
       throws Exception {
     try (TestRun run =
-        TestRun.onProcesses(endless(3).set("strategy", "relay").set("topology.kind", "chain"))) {
+        TestRun.onProcesses(
+            endless(3)
+                .set("strategy", "relay")
+                .set("relay.timeout", "5s")
+                .set("topology.kind", "chain"))) {
       awaitPushes(run, 3);
       launcher(3);
       run.inject("kind = kill, who = worker-1");
@@ -204,7 +208,10 @@ final class FaultyProcessesTest {
   @Test
   void gossipShouldGiveUpAnIsolatedNodeAndTakeItBack() throws Exception {
     TrainingConfig config =
-        endless(3).set("strategy", "gossip").set("cluster.failure-detection", "quick");
+        endless(3)
+            .set("strategy", "gossip")
+            .set("gossip.timeout", "5s")
+            .set("cluster.failure-detection", "quick");
     try (TestRun run = TestRun.onProcesses(config)) {
       awaitPushes(run, 3);
       launcher(3);
