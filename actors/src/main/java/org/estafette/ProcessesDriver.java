@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -104,10 +105,14 @@ final class ProcessesDriver implements RunDriver {
   }
 
   @Override
-  public void inject(String fault) throws IOException, InterruptedException {
+  public String inject(String fault) throws IOException, InterruptedException {
     String json = HoconFile.parse(fault, "the fault").root().render(ConfigRenderOptions.concise());
     double latest = now() + SERVER_SECONDS;
-    while (!launcher.inject(folder.path(), json)) {
+    while (true) {
+      Optional<String> answer = launcher.inject(folder.path(), json);
+      if (answer.isPresent()) {
+        return answer.get();
+      }
       if (advance(latest) == State.ENDED || now() > latest) {
         throw new ConfigException("no server has answered, because the run has ended or hangs");
       }

@@ -24,9 +24,10 @@ interface RunDriver extends AutoCloseable {
   /**
    * Asks for a fault, or for a bundled plan.
    *
+   * @return the texts of the faults that it stands for, with "; " between them; empty if unknown
    * @throws ConfigException if the run refuses the request
    */
-  void inject(String fault) throws IOException, InterruptedException;
+  String inject(String fault) throws IOException, InterruptedException;
 
   /** Asks the run to write a checkpoint and end. */
   void stop();

@@ -9,12 +9,14 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.commons.io.IOUtils;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.session.JvmFlags;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.fault.FaultKind;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.method.ConfiguredMailbox;
@@ -120,8 +122,8 @@ final class SimulationDriver implements RunDriver {
   }
 
   @Override
-  public void inject(String fault) {
-    run.inject(fault);
+  public String inject(String fault) {
+    return run.inject(fault).all().map(FaultKind::text).collect(Collectors.joining("; "));
   }
 
   @Override

@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
@@ -124,7 +126,7 @@ public final class TestRun implements AutoCloseable {
 
   /**
    * Starts a run as {@link Estafette#train} does, with real actors and with workers as threads, and
-   * returns when these have joined.
+   * returns when these have joined, or when a planned fault has begun that may keep them out.
    *
    * @throws ConfigException if a setting cannot be used, or if this JVM lacks a flag
    */
@@ -134,7 +136,7 @@ public final class TestRun implements AutoCloseable {
 
   /**
    * Starts a run as {@code estafette train --processes} does, with this JVM's class path, and
-   * returns when the workers have joined. Each is a node with a JVM of its own.
+   * returns as {@link #inThisJvm} does. Each worker is a node with a JVM of its own.
    *
    * @throws ConfigException if a setting cannot be used
    */
@@ -166,7 +168,14 @@ public final class TestRun implements AutoCloseable {
     }
   }
 
-  /** A planned fault may keep a worker from joining, and a short run may end without it. */
+  /** Whether a fault has begun that may keep workers from joining. */
+  private static boolean barsJoining(RunEvent e) {
+    return e.kind().equals("began")
+        && (e.subject().matches("isolate|fill-shm")
+            || (e.subject().equals("freeze") && e.text().startsWith("server ")));
+  }
+
+  /** A short run may end without some of its workers. */
   private void awaitWorkers() throws IOException, InterruptedException {
     waitFor("the run to start", () -> !events.isEmpty());
     int workers = ConfigReader.recorded(new RunFolder(folder).config()).workers().count();
@@ -174,7 +183,7 @@ public final class TestRun implements AutoCloseable {
     Search all =
         new Search(
             e ->
-                e.kind().equals("began")
+                barsJoining(e)
                     || (e.kind().matches("joined|restarted")
                         && joined.add(e.subject())
                         && joined.size() >= workers),
@@ -227,26 +236,50 @@ public final class TestRun implements AutoCloseable {
       throw failure("the fault { " + fault + " } is too late: " + whyOver());
     }
     int before = events.size();
+    int recorded = metrics.size();
     Config keys;
+    String planned;
     try {
       keys = HoconFile.parse(fault, "the fault");
-      driver.inject(fault);
+      planned = driver.inject(fault);
     } catch (ConfigException e) {
       throw new IllegalArgumentException("{ " + fault + " }: " + e.getMessage(), e);
     }
     state = State.RUNNING;
     if (keys.hasPath("kind") && !keys.hasPath("at") && !keys.hasPath("at-version")) {
       String kind = keys.getString("kind").strip();
-      Search start =
-          new Search(
-              e -> e.subject().equalsIgnoreCase(kind) && e.kind().matches("began|not-carried-out"),
-              before);
-      waitFor("{ " + fault + " } to begin", start::found);
-      if (!start.event().kind().equals("began")) {
-        throw new IllegalArgumentException(start.event().text());
+      List<String> texts = List.of(planned.split("; "));
+      Supplier<Stream<Metric.FaultRecord>> own =
+          () ->
+              metrics.subList(recorded, metrics.size()).stream()
+                  .<Metric.FaultRecord>mapMulti((metric, found) -> {
+                    if (metric instanceof Metric.FaultRecord f
+                        && f.kind().equalsIgnoreCase(kind)
+                        && opens(f, texts)) {
+                      found.accept(f);
+                    }
+                  });
+      waitFor("{ " + fault + " } to begin", () -> own.get().count() >= texts.size());
+      for (Metric.FaultRecord first : own.get().toList()) {
+        if (!first.phase().equals("began")) {
+          throw new IllegalArgumentException(first.reason());
+        }
       }
     }
     return before;
+  }
+
+  /**
+   * Whether a record is the first of a fault with one of these texts; an empty one stands for any.
+   */
+  private static boolean opens(Metric.FaultRecord f, List<String> texts) {
+    String target = Objects.requireNonNullElse(f.worker(), "");
+    return switch (f.phase()) {
+      case "began" -> texts.stream().anyMatch(text -> text.isEmpty() || text.equals(f.reason()));
+      case "not-carried-out" ->
+          texts.stream().anyMatch(text -> text.isEmpty() || text.contains(target));
+      default -> false;
+    };
   }
 
   /**

@@ -33,11 +33,12 @@ final class ThreadsDriver implements RunDriver {
   }
 
   @Override
-  public void inject(String fault) {
+  public String inject(String fault) {
     RunControl.Reply reply = training.inject(fault);
     if (!(reply instanceof RunControl.Reply.Done)) {
       throw new ConfigException(reply.detail());
     }
+    return reply.detail();
   }
 
   @Override

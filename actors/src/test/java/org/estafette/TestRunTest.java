@@ -104,6 +104,22 @@ final class TestRunTest {
   }
 
   @Test
+  void aFaultShouldNotBeMistakenForAnEarlierOneOfItsKind() throws Exception {
+    try (TestRun run = start(ENDLESS)) {
+      run.inject("kind = kill, who = worker-2, downtime = never");
+      run.inject("kind = cut, from = worker-0, to = server, both = true, seconds = 1");
+      assertThatThrownBy(() ->
+              run.inject("kind = cut, from = worker-2, to = server, both = true, seconds = 1"))
+          .hasMessageContaining("worker-2 is not in the run");
+      run.inject("kind = cut, from = worker-1, to = server, seconds = 1");
+
+      assertThat(run.stop().faults())
+          .extracting(RunHistory.Fault::carriedOut)
+          .containsExactly(true, true, true, false, false, true);
+    }
+  }
+
+  @Test
   void anIsolatedServerShouldBeReplaced() throws Exception {
     try (TestRun run = start(ENDLESS.set("checkpoint.every", "10s"))) {
       run.inject("kind = isolate, who = server, at = 25, seconds = 10m");
@@ -169,6 +185,9 @@ final class TestRunTest {
       assertThatThrownBy(() -> run.inject("kind = kill, who = worker-7"))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContainingAll("worker-7", "worker-2");
+      assertThatThrownBy(() -> run.inject("kind = kill, who = wroker-1, at = 5"))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContainingAll("wroker-1", "expected server, or worker-0 to worker-2");
       assertThatThrownBy(() -> run.inject("kind = kill, whom = worker-0"))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("did you mean who?");

@@ -162,13 +162,19 @@ final class FaultyRunsTest {
 
   @Test
   void shouldReportFaultsThatCannotBeInjectedAndListThoseWhoAreThere() throws Exception {
-    RunHistory history =
-        run(
-            """
-            { kind = skew-clock, who = server, offset = 60, at = 0, seconds = 1 }
-            { kind = kill, who = worker-7, at-version = 8 }
-            { kind = slow, who = n1, factor = 2, at-version = 8, seconds = 1 }
-            """);
+    String absent =
+        """
+        { kind = kill, who = worker-7, at-version = 8 }
+        { kind = slow, who = n1, factor = 2, at-version = 8, seconds = 1 }
+        """;
+    String skew = "{ kind = skew-clock, who = server, offset = 60, at = 0, seconds = 1 }\n";
+    if (virtual) {
+      assertThatThrownBy(() -> run(absent))
+          .hasMessageContaining("worker-7, which this simulation never has");
+      assertThat(run(skew).faults()).singleElement().matches(f -> !f.carriedOut());
+      return;
+    }
+    RunHistory history = run(skew + absent);
 
     assertThat(history.faults())
         .allMatch(

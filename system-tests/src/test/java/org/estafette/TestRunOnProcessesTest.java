@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -15,6 +16,8 @@ import org.estafette.training.config.setting.ConfigException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The test kit on processes; {@code FaultyProcessesTest} has the long cases. */
 @Timeout(150)
@@ -51,6 +54,18 @@ final class TestRunOnProcessesTest {
     assertThat(shared).isNotEmpty().noneMatch(Files::exists);
     assertThat(run.folder()).doesNotExist();
     assertThat(progress).allMatch(p -> p.budget() == 1_000_000_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("nightly")
+  void shouldStopAFrozenServer(boolean standby) throws Exception {
+    try (TestRun run = standby ? TestRun.onProcesses(ENDLESS, 0) : TestRun.onProcesses(ENDLESS)) {
+      run.await(RunEvent.of("worker-0", "applied"));
+      run.inject("kind = freeze, who = server, seconds = 1h");
+
+      assertThat(run.timeout(Duration.ofSeconds(40)).stop().result().checkpoint()).exists();
+    }
   }
 
   @Test

@@ -24,6 +24,7 @@ final class DeliveryCheck {
   private final Map<MessageId, Copies> copies = new LinkedHashMap<>();
   private final Map<WorkerIncarnation, Worker> workers = new HashMap<>();
   private final Map<Ending, Integer> endings = new EnumMap<>(Ending.class);
+  private final List<PeerEvent.Ended> supersededUnread = new ArrayList<>();
   private int sent;
   private int refused;
   private int lost;
@@ -39,6 +40,7 @@ final class DeliveryCheck {
     int received;
     int lost;
     boolean averaged;
+    boolean unread;
   }
 
   private static final class Worker {
@@ -47,6 +49,9 @@ final class DeliveryCheck {
 
     /** For each edge, the position of the newest message that has arrived. */
     final Map<GenerationCheck.Edge, long[]> newest = new HashMap<>();
+
+    /** For each receiver and part, the position of the newest message that it has sent. */
+    final Map<List<Integer>, long[]> newestSent = new HashMap<>();
 
     long lastSent;
     boolean gone;
@@ -64,6 +69,7 @@ final class DeliveryCheck {
   void check(List<Part> run, GenerationCheck generations) {
     copies.clear();
     workers.clear();
+    supersededUnread.clear();
     run.forEach(this::readSenders);
     for (Part part : run) {
       for (PeerEvent event : part.events()) {
@@ -81,6 +87,7 @@ final class DeliveryCheck {
         }
       }
     }
+    supersededUnread.forEach(this::superseded);
     boolean complete =
         run.stream().allMatch(part -> part.simulated() && part.closed())
             && workers.values().stream().allMatch(w -> w.gone);
@@ -109,6 +116,12 @@ final class DeliveryCheck {
             () -> e.message() + " was sent again with a different content");
         c.content = e.content();
         c.sent++;
+        worker(e)
+            .newestSent
+            .merge(
+                List.of(e.message().to(), e.content().part()),
+                position(e.message(), e.content()),
+                DeliveryCheck::newer);
         worker(e).lastSent = Math.max(worker(e).lastSent, e.message().name().sequence());
       } else if (event instanceof PeerEvent.Duplicated e
           && copies.get(e.message()) instanceof Copies c) {
@@ -145,6 +158,7 @@ final class DeliveryCheck {
       c.sent++;
     }
     Content seen = e.content();
+    c.unread |= seen == null;
     Content expected = c.content;
     if (expected == null) {
       c.content = seen;
@@ -157,16 +171,18 @@ final class DeliveryCheck {
     }
     worker(e).waiting.add(message);
     if (c.content instanceof Content content) {
-      // The message that replaces an unread one is read only afterwards, so nothing is compared.
-      long[] position = seen == null ? new long[] {Long.MAX_VALUE} : position(message, content);
       worker(e)
           .newest
           .merge(
               GenerationCheck.Edge.of(message, content),
-              position,
-              (a, b) -> Arrays.compare(a, b) > 0 ? a : b);
+              position(message, content),
+              DeliveryCheck::newer);
       generations.received(e, content);
     }
+  }
+
+  private static long[] newer(long[] a, long[] b) {
+    return Arrays.compare(a, b) > 0 ? a : b;
   }
 
   private static long[] position(MessageId message, Content c) {
@@ -213,16 +229,11 @@ final class DeliveryCheck {
     switch (e.ending()) {
       case AVERAGED -> generations.averaged(e, content);
       case SUPERSEDED -> {
-        long[] newest = worker(e).newest.get(GenerationCheck.Edge.of(message, content));
-        findings.check(
-            content.model() && Arrays.compare(newest, position(message, content)) > 0,
-            Guarantee.SUPERSEDED_BY_NEWER,
-            e.at(),
-            () ->
-                message
-                    + (content.model()
-                        ? " was superseded, but nothing newer has arrived"
-                        : " is a share and was superseded (expected it to be added)"));
+        if (c.unread) {
+          supersededUnread.add(e); // The message that has replaced it is read only afterwards.
+        } else {
+          superseded(e);
+        }
       }
       case HEARD ->
           findings.check(
@@ -232,6 +243,34 @@ final class DeliveryCheck {
               () -> message + " was read but not used (expected it in an average)");
       case LEFT_OUT -> refused++;
     }
+  }
+
+  private void superseded(PeerEvent.Ended e) {
+    MessageId message = e.message();
+    Copies c = Objects.requireNonNull(copies.get(message));
+    Content content = Objects.requireNonNull(c.content);
+    long[] position = position(message, content);
+    long[] newest = worker(e).newest.get(GenerationCheck.Edge.of(message, content));
+    Worker sender = workers.get(message.sender());
+    // What replaces an unread message may never be read, so it is enough that it may have been
+    // sent.
+    boolean replacedInQueue =
+        c.unread
+            && (c.sent > 1
+                || sender == null
+                || !sender.closed
+                || Arrays.compare(
+                        sender.newestSent.get(List.of(message.to(), content.part())), position)
+                    > 0);
+    findings.check(
+        content.model() && (replacedInQueue || Arrays.compare(newest, position) > 0),
+        Guarantee.SUPERSEDED_BY_NEWER,
+        e.at(),
+        () ->
+            message
+                + (content.model()
+                    ? " was superseded, but nothing newer has arrived"
+                    : " is a share and was superseded (expected it to be added)"));
   }
 
   private void gone(PeerEvent.Gone e) {

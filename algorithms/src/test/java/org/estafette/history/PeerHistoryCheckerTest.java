@@ -152,6 +152,33 @@ final class PeerHistoryCheckerTest {
     assertThat(broken()).containsExactly(Guarantee.SUPERSEDED_BY_NEWER);
   }
 
+  private void supersededUnread(PeerEvent.Sent sent) {
+    receiver.add(new PeerEvent.Received(0, sent.message(), 1, null));
+    ended(sent, Ending.SUPERSEDED);
+  }
+
+  @Test
+  void anUnreadModelShouldNotExcuseThoseAfterIt() {
+    supersededUnread(sent(1, 1, 1, true));
+    PeerEvent.Sent newest = received(sent(2, 1, 2, true));
+    assertThat(broken()).isEmpty();
+    ended(newest, Ending.SUPERSEDED);
+    assertThat(broken()).containsExactly(Guarantee.SUPERSEDED_BY_NEWER);
+  }
+
+  @Test
+  void anUnreadModelMayBeSupersededOnlyByWhatMayHaveBeenSent() {
+    PeerEvent.Sent first = sent(1, 1, 1, true);
+    supersededUnread(first);
+    assertThat(broken()).containsExactly(Guarantee.SUPERSEDED_BY_NEWER);
+    assertThat(broken(parts(false))).as("from a killed sender").isEmpty();
+    sender.add(new PeerEvent.Duplicated(1, first.message()));
+    assertThat(broken()).as("by its own copy").isEmpty();
+    sender.removeLast();
+    sent(2, 1, 2, true);
+    assertThat(broken()).as("by one that is still in the queue").isEmpty();
+  }
+
   @Test
   void aModelThatArrivesAfterANewerOneWasAveragedMustNotBeAveraged() {
     PeerEvent.Sent older = sent(1, 1, 1, true);

@@ -164,7 +164,11 @@ final class FaultyProcessesTest {
             ] }
             """);
     try (TestRun run =
-        TestRun.onProcesses(endless(2).set("faults.plan", plan).set("workers.timeout", "300ms"))) {
+        TestRun.onProcesses(
+            endless(2)
+                .set("faults.plan", plan)
+                .set("workers.await-nodes", 2)
+                .set("workers.timeout", "300ms"))) {
       assertThat(run.await(RunEvent.of("kill", "ended")).text())
           .startsWith("worker-1 is back after");
       launcher(2);

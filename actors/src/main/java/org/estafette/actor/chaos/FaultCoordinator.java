@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.protocol.ServerMessage;
@@ -198,9 +199,15 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     m.plan().faults().forEach(this::schedule);
     m.plan().versioned().forEach(triggers::add);
     run.awaits(triggers.next());
-    m.reply()
-        .complete(
-            new Reply.Done(m.plan().all().map(FaultKind::text).collect(Collectors.joining("; "))));
+    Stream<Fault> all =
+        Stream.concat(
+            m.plan().faults().stream()
+                .flatMap(t ->
+                    t.at() <= clock.getAsDouble()
+                        ? aimed(t.fault(), live).stream()
+                        : Stream.of(t.fault())),
+            m.plan().versioned().stream().map(FaultPlan.AtVersion::fault));
+    m.reply().complete(new Reply.Done(all.map(FaultKind::text).collect(Collectors.joining("; "))));
   }
 
   private void onDue(Due m) {
@@ -264,30 +271,48 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     tracker.refused(now(), fault, why);
   }
 
+  /** The faults that will be recorded for this one, if it is due now. */
+  private List<Fault> aimed(Fault fault, Targets live) {
+    return fault instanceof Fault.OfNodes f
+            && killedStandby(f).isEmpty()
+            && f.names().stream()
+                .allMatch(n -> live.obstacle(n).isEmpty() && !participants(n).isEmpty())
+        ? FaultFormat.aim(f, this::participants)
+        : List.of(fault);
+  }
+
+  private Optional<Member> killedStandby(Fault.OfNodes f) {
+    return f.kind() == FaultKind.KILL
+        ? targets.nodeOf(f.names().getFirst()).flatMap(LiveTargets.Node::standby)
+        : Optional.empty();
+  }
+
+  private List<PeerId> participants(String name) {
+    return PeerId.named(name)
+        .map(List::of)
+        .or(() -> targets.nodeOf(name).map(LiveTargets.Node::participants))
+        .orElse(List.of());
+  }
+
   private void strikeNodes(Fault.OfNodes f) {
-    Map<String, List<PeerId>> participants = new HashMap<>();
+    Optional<Member> standby = killedStandby(f);
+    if (standby.isPresent()) {
+      long id = tracker.began(now(), f);
+      StandbyFaults.send(getContext().getSystem(), standby.get(), new WorkerMessage.Kill(id, 0));
+      tracker.addEffects(id, 1);
+      tracker.ended(now(), id);
+      return;
+    }
+    Map<String, List<PeerId>> all = new HashMap<>();
     for (String name : f.names()) {
-      Optional<LiveTargets.Node> node = targets.nodeOf(name);
-      Optional<Member> standby = node.flatMap(LiveTargets.Node::standby);
-      if (standby.isPresent() && f.kind() == FaultKind.KILL) {
-        long id = tracker.began(now(), f);
-        StandbyFaults.send(getContext().getSystem(), standby.get(), new WorkerMessage.Kill(id, 0));
-        tracker.addEffects(id, 1);
-        tracker.ended(now(), id);
-        return;
-      }
-      List<PeerId> all =
-          PeerId.named(name)
-              .map(List::of)
-              .or(() -> node.map(LiveTargets.Node::participants))
-              .orElse(List.of());
-      if (all.isEmpty()) {
+      List<PeerId> ofName = participants(name);
+      if (ofName.isEmpty()) {
         refuse(f, name + " has no workers");
         return;
       }
-      participants.put(name, all);
+      all.put(name, ofName);
     }
-    FaultFormat.aim(f, name -> participants.getOrDefault(name, List.of())).forEach(this::dispatch);
+    FaultFormat.aim(f, name -> all.getOrDefault(name, List.of())).forEach(this::dispatch);
   }
 
   private void isolate(Fault.Isolate f, LiveTargets.Node node) {

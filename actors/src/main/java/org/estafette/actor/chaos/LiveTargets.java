@@ -112,23 +112,41 @@ final class LiveTargets {
         .orElseGet(() -> Optional.ofNullable(nodes.get(name)));
   }
 
-  /** The server's node is called "server", and also by the name under which it has stood by. */
+  /**
+   * The server's node is called "server", and also by the name under which it has stood by. A node
+   * chooses its own key, so a key that means somebody else gets a prefix that no key can have.
+   */
   private SortedMap<String, Node> nodes() {
-    SortedMap<String, Node> nodes = new TreeMap<>();
-    run.guests().forEach(name -> nodes.put(name, new Node(name, null)));
+    Map<String, Node> members = new HashMap<>();
     for (Member m : cluster.state().getMembers()) {
       if (!m.status().equals(MemberStatus.down())) {
-        NodeNames.of(m).ifPresent(name -> nodes.put(name, new Node(name, m)));
+        NodeNames.of(m)
+            .ifPresent(key ->
+                members.put(
+                    key, new Node(PeerId.named(key).isPresent() ? "member/" + key : key, m)));
       }
     }
     Node own = new Node(SERVER, null);
-    nodes.put(SERVER, own);
-    NodeNames.of(cluster.selfMember()).ifPresent(name -> nodes.put(name, own));
+    Optional<String> ownKey = NodeNames.of(cluster.selfMember());
+    ownKey.ifPresent(members::remove);
+    SortedMap<String, Node> nodes = new TreeMap<>(Map.of(SERVER, own));
+    ownKey.ifPresent(key -> nodes.put(key, own));
+    members.values().forEach(node -> nodes.put(node.name(), node));
+    Map<String, Node> guests = new HashMap<>();
+    for (String key : run.guests()) {
+      boolean taken = nodes.containsKey(key) || PeerId.named(key).isPresent();
+      Node guest = new Node(taken ? "guest/" + key : key, null);
+      guests.put(key, guest);
+      nodes.put(guest.name(), guest);
+    }
     for (RegisteredWorker w : workers.values()) {
       boolean here = !w.guest() && w.actor().path().address().hasLocalScope();
-      (here ? Optional.of(own) : withKey(nodes, w.key())).ifPresent(n -> n.workers().add(w));
+      (here ? Optional.of(own) : withKey(w.guest() ? guests : members, w.key()))
+          .ifPresent(n -> n.workers().add(w));
     }
-    run.hosts().forEach(h -> withKey(nodes, h.key()).ifPresent(n -> n.hosts().add(h)));
+    for (HostInfo h : run.hosts()) {
+      withKey(h.guest() ? guests : members, h.key()).ifPresent(n -> n.hosts().add(h));
+    }
     // No fault could reach a node that has not started anything yet.
     nodes
         .values()

@@ -303,6 +303,7 @@ public final class Coordinator extends Role implements AutoCloseable {
   /** Asks the run to checkpoint and end; {@link #result} follows. */
   @Override
   public void stop(RunEnd end) {
+    thaw();
     if (hasSeeds && !begun.isDone()) {
       server.result.complete(new RunResult(end, null, "")); // It may never start.
     } else {
@@ -312,6 +313,7 @@ public final class Coordinator extends Role implements AutoCloseable {
 
   /** Interrupts the run after the rounds in progress, or after {@code cluster.leave-within}. */
   public void stopAfterRounds() {
+    thaw();
     stopping = true;
     tell(new ServerMessage.StopAfterRounds());
   }

@@ -70,7 +70,11 @@ final class GuestNode implements JoinedNode {
             system,
             dialer,
             new GuestLink.Plan(
-                run, plan.offer().key(), own.network().cluster().rejoinWithin(), Gateway.TICK),
+                run,
+                plan.offer().key(),
+                own.network().cluster().rejoinWithin(),
+                Gateway.TICK,
+                JoinedParts.allowsFaults(run, plan)),
             new Notices());
     link.outcome()
         .whenComplete((reason, failure) -> {
@@ -101,6 +105,7 @@ final class GuestNode implements JoinedNode {
       throw JoinException.temporary(String.valueOf(e.getMessage()));
     }
     run.checkProtocol();
+    plan.joined().checkHealed(run);
     List<String> unused =
         plan.overrides()
             .all()

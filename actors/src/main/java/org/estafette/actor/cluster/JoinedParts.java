@@ -102,6 +102,15 @@ final class JoinedParts {
     Extensions.all(RunExtension.class).forEach(extension -> extension.checkNode(config));
   }
 
+  /** Whether this node takes faults in that run. */
+  static boolean allowsFaults(RunDescription run, WorkerRole.Plan plan) {
+    try {
+      return config(run, plan, _ -> {}).faults().enabled();
+    } catch (RuntimeException e) {
+      return false; // Loading fails for the same reason, and reports it.
+    }
+  }
+
   /**
    * Uses the coordinator's configuration, with this node's own settings on top. This may take long.
    *

@@ -39,13 +39,15 @@ public final class JoinedRun implements AutoCloseable {
   private @Nullable RunParts kept;
 
   /** Those of the newest attempt, whose isolation outlasts it. */
-  private volatile @Nullable NodeFaults faults;
+  private volatile @Nullable Faults faults;
 
   /** That of the newest attempt, since parts that are kept outlive the connection of theirs. */
   private volatile @Nullable FileSource source;
 
   /** Of the coordinator's files, which may have been changed before a resume; null if unknown. */
   private @Nullable String version;
+
+  private record Faults(long run, NodeFaults active) {}
 
   private JoinedRun(boolean keeps, boolean anyRun) {
     this.keeps = keeps;
@@ -155,14 +157,32 @@ public final class JoinedRun implements AutoCloseable {
     return dismissal;
   }
 
-  void faults(@Nullable NodeFaults ofAttempt) {
-    faults = ofAttempt;
+  void faults(long number, @Nullable NodeFaults ofAttempt) {
+    faults = ofAttempt == null ? null : new Faults(number, ofAttempt);
   }
 
-  /** Whether an injected fault still cuts this node off. */
+  /** Whether an injected fault still cuts this node off from the run that it was in. */
   boolean isolated() {
-    NodeFaults last = faults;
-    return last != null && last.isolated();
+    Faults last = faults;
+    return last != null && last.active().isolated();
+  }
+
+  /** The same for a run that the node has just found. Finding another one ends the isolation. */
+  boolean isolatedFrom(RunDescription found) {
+    Faults last = faults;
+    if (last != null && last.run() != found.run()) {
+      faults = null;
+    }
+    return isolated();
+  }
+
+  /**
+   * @throws JoinException if the node is {@link #isolatedFrom} that run
+   */
+  void checkHealed(RunDescription found) {
+    if (isolatedFrom(found)) {
+      throw JoinException.temporary("an injected fault isolates this node from " + found.title());
+    }
   }
 
   /** Whether the node has found a run. */

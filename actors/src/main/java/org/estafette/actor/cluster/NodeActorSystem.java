@@ -88,7 +88,8 @@ public final class NodeActorSystem {
     cluster.bindPort().ifPresent(p -> own.put("akka.remote.artery.bind.port", p));
     own.put("akka.cluster.roles", roles);
     // A node that joins learns only afterwards whether its run allows faults.
-    if (config.faults().enabled() || roles.stream().anyMatch(WorkerRole::isKey)) {
+    if (config.faults().enabled()
+        || (!config.isSet("faults.enabled") && roles.stream().anyMatch(WorkerRole::isKey))) {
       own.put(RemotingCut.SWITCH, true);
     }
     own.put("akka.cluster.app-version", ProtocolVersion.RELEASE);

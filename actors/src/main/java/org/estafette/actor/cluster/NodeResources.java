@@ -30,6 +30,7 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
       RunConfig own,
       FileSource files,
       Consumer<String> lost) {
+    plan.joined().checkHealed(run);
     MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
     plan.notices().accept(Notice.of(Label.ROUTE, route.text()));
     NodeWork work = JoinedParts.work(run, plan, files, !run.server().onThisMachine());
@@ -66,7 +67,7 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
       String name = "node-" + key;
       RunConfig config = work.config();
       NodeFaults faults = config.faults().enabled() ? new NodeFaults(name) : null;
-      plan.joined().faults(faults);
+      plan.joined().faults(run, faults);
       TensorPort port = ports.apply(name, faults);
       try {
         port.history().begin(config, run, key, null);

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class RejoinLoop implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final long LOOK_MILLIS = 500;
+  private static final Duration LOOK_FOR_OTHER_RUN = Duration.ofSeconds(30);
   private static final String NO_TIMEOUT = "100d";
 
   private final WorkerRole.Plan plan;
@@ -138,7 +139,7 @@ public final class RejoinLoop implements AutoCloseable {
         boolean wasLost = joined.lostFor().isPresent();
         if (!triesAgain(last, wasLost)) {
           if (once && last.failure() != null) {
-            awaitHealing(); // The next process would know nothing of it.
+            awaitHealing(route); // The next process would know nothing of it.
           }
           end(last);
           return;
@@ -170,7 +171,7 @@ public final class RejoinLoop implements AutoCloseable {
           Duration pause = pauses.next(last.lostContact() ? took : Backoff.LONGEST);
           leaveRequested.await(pause.toMillis(), TimeUnit.MILLISECONDS);
         }
-        awaitHealing();
+        awaitHealing(route);
         awaitCluster();
         if (left()) {
           return;
@@ -287,10 +288,19 @@ public final class RejoinLoop implements AutoCloseable {
     }
   }
 
-  /** Waits for the end of an injected isolation. */
-  private void awaitHealing() throws InterruptedException {
+  /**
+   * Waits for the end of an injected isolation, which must not keep a node from other runs. Without
+   * a gateway, only an attempt to join tells which run is there.
+   */
+  private void awaitHealing(RouteChoice route) throws InterruptedException {
+    long began = System.nanoTime();
     while (plan.joined().isolated() && !left() && !overdue()) {
-      leaveRequested.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+      if (invited
+          ? (stays || once) && !route.findsIsolatingRun()
+          : stays && System.nanoTime() - began > LOOK_FOR_OTHER_RUN.toNanos()) {
+        return;
+      }
+      leaveRequested.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 

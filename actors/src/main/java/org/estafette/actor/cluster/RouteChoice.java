@@ -175,6 +175,16 @@ final class RouteChoice implements AutoCloseable {
     }
   }
 
+  /** Whether the invitation's gateway still answers for the run that has isolated this node. */
+  boolean findsIsolatingRun() {
+    Invitation invitation = Objects.requireNonNull(plan.access().route().invitation());
+    try {
+      return plan.joined().isolatedFrom(GuestLink.describe(dial(invitation)));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private Way invited(Dialer gateway, RunConfig own) throws IOException {
     GuestLink.describe(gateway).checkProtocol();
     RouteRequest.Mode mode = plan.access().route().mode();

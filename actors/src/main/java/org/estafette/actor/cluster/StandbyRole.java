@@ -265,6 +265,7 @@ public final class StandbyRole extends Role {
   void stop(RunEnd end) {
     stopping.countDown();
     if (takenOver.isDone()) {
+      server.closing(); // A server that a fault has frozen would not read the command.
       server.tell(new ServerMessage.StopRun(end));
     } else {
       endStandby(end);

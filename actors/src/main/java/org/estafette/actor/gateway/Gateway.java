@@ -121,7 +121,9 @@ public final class Gateway implements AutoCloseable {
         .name("estafette-gateway")
         .start(() -> {
           try {
-            greet(caller, new IsolatedSocket(socket, port::isolated));
+            greet(
+                caller,
+                port.activeFaults() == null ? socket : new IsolatedSocket(socket, port::isolated));
           } catch (IOException | ExecutionException | TimeoutException | InterruptedException e) {
             LOG.debug("a socket from {} made no link: {}", caller.address(), e.toString());
             socket.close();

@@ -66,8 +66,10 @@ public final class GuestLink implements Tunnel, AutoCloseable {
    * @param node the guest's key
    * @param patience how long it keeps dialing
    * @param tick see {@link Gateway#TICK}
+   * @param faults whether both the run and this node allow them
    */
-  public record Plan(RunDescription run, String node, Duration patience, Duration tick) {}
+  public record Plan(
+      RunDescription run, String node, Duration patience, Duration tick, boolean faults) {}
 
   /** Follows the link, on its thread. */
   public interface Listener {
@@ -212,11 +214,13 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     return own != null && own.isolated();
   }
 
+  /** An isolated guest still asks, since its isolation ends with its run. */
   private RunDescription describeAgain() throws IOException {
-    if (isolated()) {
+    RunDescription found = describe(dialer);
+    if (isolated() && found.run() == plan.run().run()) {
       throw new IOException("an injected fault isolates this node");
     }
-    return describe(dialer);
+    return found;
   }
 
   private boolean answers() {
@@ -299,8 +303,8 @@ public final class GuestLink implements Tunnel, AutoCloseable {
           system,
           "link-" + ++links,
           new Owner(),
-          new IsolatedSocket(control, this::isolated),
-          new IsolatedSocket(bulk, this::isolated),
+          plan.faults() ? new IsolatedSocket(control, this::isolated) : control,
+          plan.faults() ? new IsolatedSocket(bulk, this::isolated) : bulk,
           plan.tick());
     } catch (IOException | RuntimeException e) {
       control.close();

@@ -3,6 +3,7 @@ package org.estafette.actor.session;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.estafette.training.config.setting.ConfigException;
 
 /** Starts and reaches a run as the command line does, which provides this service. */
@@ -17,10 +18,11 @@ public interface RunLauncher {
   /**
    * Asks the run in a folder for a fault.
    *
-   * @return false if it was not asked, because no server answers at the moment
+   * @return the run's answer, which is blank if it was lost; empty if the run was not asked,
+   *     because no server answers at the moment
    * @throws ConfigException if the run refuses the fault
    */
-  boolean inject(Path folder, String json) throws IOException, InterruptedException;
+  Optional<String> inject(Path folder, String json) throws IOException, InterruptedException;
 
   /**
    * Whether a command that has ended with this status has done all its work, and was not stopped.

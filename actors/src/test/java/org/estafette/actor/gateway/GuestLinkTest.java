@@ -26,7 +26,8 @@ final class GuestLinkTest {
                 .withFallback(ConfigFactory.defaultReference()));
     Endpoint nowhere = new Endpoint("guest", "", 1, null);
     RunDescription run = new RunDescription(1, 1, "", nowhere, null, "", "", "", 1, false);
-    var plan = new GuestLink.Plan(run, "laptop", Duration.ofMillis(500), Duration.ofMillis(2));
+    var plan =
+        new GuestLink.Plan(run, "laptop", Duration.ofMillis(500), Duration.ofMillis(2), false);
     Unreachable gateway = new Unreachable();
     try (GuestLink link = new GuestLink(kit.system(), gateway, plan, gateway)) {
       assertThatThrownBy(() -> link.outcome().get()).hasMessageContaining("no link to nowhere");

@@ -4,6 +4,7 @@ import com.google.auto.service.AutoService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.estafette.actor.session.RunLauncher;
 import org.estafette.cli.client.ManagementClient;
 import org.estafette.cli.client.ManagementFile;
@@ -16,6 +17,7 @@ import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.Failures;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.text.Json;
 
 /** Gives the test kit its runs on processes. */
 @AutoService(RunLauncher.class)
@@ -36,9 +38,10 @@ public final class ChildLauncher implements RunLauncher {
   }
 
   @Override
-  public boolean inject(Path folder, String json) throws IOException, InterruptedException {
+  public Optional<String> inject(Path folder, String json)
+      throws IOException, InterruptedException {
     if (!ManagementFile.isRunning(folder)) {
-      return false;
+      return Optional.empty();
     }
     var given = new ManagementTarget.Given(null, folder, null, null, null);
     boolean asked = false;
@@ -46,7 +49,8 @@ public final class ChildLauncher implements RunLauncher {
         new ManagementClient(ManagementTarget.find(given, folder, _ -> null))) {
       client.get("/estafette/faults");
       asked = true;
-      client.post("/estafette/faults", json);
+      String answer = client.post("/estafette/faults", json);
+      return Optional.of(Json.LINES.readTree(answer).path("detail").asText());
     } catch (RefusedException e) {
       if (asked) {
         throw new ConfigException(String.valueOf(e.getMessage()));
@@ -54,7 +58,7 @@ public final class ChildLauncher implements RunLauncher {
     } catch (UnreachableException e) {
       // A fault may kill the server before it answers, and must not be asked for twice then.
     }
-    return asked;
+    return asked ? Optional.of("") : Optional.empty();
   }
 
   @Override

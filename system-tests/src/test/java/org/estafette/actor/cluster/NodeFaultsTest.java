@@ -22,6 +22,7 @@ import org.estafette.actor.control.NodeNames;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.server.ResumePosition;
+import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
@@ -47,6 +48,8 @@ final class NodeFaultsTest {
   @TempDir Path dir;
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
   private final Map<RejoinLoop, FutureTask<Boolean>> members = new HashMap<>();
+
+  private volatile long takenOverAt = -1;
 
   private static String[] settings(String... more) {
     List<String> all =
@@ -170,9 +173,25 @@ final class NodeFaultsTest {
       List.of("n1-0", "n1-1", "g-1").forEach(run::awaitRounds);
       assertThat(all(Metric.WorkerEvent.class)).noneMatch(e -> e.kind() == Metric.Kind.LOST);
 
-      inject(run, "kind=kill, who=n1, downtime=0.2");
+      assertThat(inject(run, "kind=kill, who=n1, downtime=0.2").detail())
+          .contains("worker-1 is killed", "; ", "worker-2 is killed");
       inject(run, "kind=kill, who=worker-3");
       List.of("worker-1", "worker-2", "worker-3").forEach(this::restart);
+    }
+  }
+
+  @Test
+  void aGuestWithTheServersNameShouldNotSpareTheServer() throws Exception {
+    try (InvitingRun run = new InvitingRun(dir, 1, metrics::add, settings())) {
+      run.awaitRounds("local-0");
+      run.join("server", 1, "faults.enabled", "false");
+      run.awaitRounds("server");
+
+      inject(run, "kind=freeze, who=server, seconds=0.1");
+      assertThat(first(Metric.FaultRecord.class, _ -> true).phase()).isEqualTo("began");
+      inject(run, "kind=kill, who=guest/server");
+      assertThat(fault("kill", "guest/server", "not-carried-out").reason())
+          .contains("allows no faults");
     }
   }
 
@@ -252,7 +271,8 @@ final class NodeFaultsTest {
         settings(DETECTION, "quick", "cluster.takeover-after", "3s", "checkpoint.every", "1s");
     try (InvitingRun run = new InvitingRun(dir, 1, metrics::add, settings);
         RunParts second = TinyRuns.parts(TinyRuns.text(dir), InvitingRun.settings(dir, settings))) {
-      StateCheckpoints checkpoints = second.checkpoints(dir.resolve("run/checkpoints"), 3, "tiny");
+      StateCheckpoints checkpoints =
+          second.checkpoints(dir.resolve("run/checkpoints"), 1000, "tiny");
       run.awaitRounds("local-0");
       join(run, "n1", 1, Map.of(DETECTION, "quick"));
       try (Node standby = standBy(run, second, checkpoints)) {
@@ -272,6 +292,15 @@ final class NodeFaultsTest {
       }
 
       assertThat(checkpoints.read(checkpoints.latest().checkpoint()).generation()).isEqualTo(2);
+      List<Long> ofFormerServer = new ArrayList<>();
+      for (Path path : checkpoints.store().list()) {
+        StoredCheckpoint saved = CheckpointStore.open(path);
+        if (checkpoints.read(saved).generation() == 1) {
+          ofFormerServer.add(saved.version());
+        }
+      }
+      assertThat(ofFormerServer).contains(takenOverAt).allMatch(v -> v <= takenOverAt);
+      assertThat(run.monitor.now().version()).as("it had more to save").isGreaterThan(takenOverAt);
     }
   }
 
@@ -282,6 +311,7 @@ final class NodeFaultsTest {
           @Override
           public StandbyRole.TakeoverState succeed(long generation) throws IOException {
             StoredCheckpoint from = checkpoints.latest().checkpoint();
+            takenOverAt = from.version();
             return new StandbyRole.TakeoverState(
                 new RunMonitor(parts.config().tokens(), metrics::add),
                 checkpoints.read(from),

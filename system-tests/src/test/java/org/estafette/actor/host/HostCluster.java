@@ -203,7 +203,7 @@ final class HostCluster implements AutoCloseable {
         new GuestLink(
             kit.system(),
             dialer,
-            new GuestLink.Plan(description, key, PATIENCE, Gateway.TICK),
+            new GuestLink.Plan(description, key, PATIENCE, Gateway.TICK, false),
             new GuestLink.Listener() {
               @Override
               public void lost(String why) {}

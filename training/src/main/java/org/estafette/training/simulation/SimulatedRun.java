@@ -198,6 +198,9 @@ public final class SimulatedRun implements AutoCloseable {
     this.parts = parts;
     this.monitor = monitor;
     this.faults = ConfiguredFaults.plan(config);
+    // The bundled plans name the server, and also serve for runs without one.
+    ConfiguredFaults.checkSimulated(
+        faults, config.workers().count() + config.simulation().nodes().size(), true);
     this.faulty = takesFaults || !faults.isEmpty();
     this.groups =
         Extensions.first(
@@ -514,10 +517,14 @@ public final class SimulatedRun implements AutoCloseable {
    * Plans a fault, or a bundled plan, in a run that is {@link #takingFaults}. Its times count from
    * now.
    *
-   * @throws ConfigException if the text is neither
+   * @return what was planned
+   * @throws ConfigException if the text is neither, or names somebody whom this run never has
    */
-  public void inject(String request) {
-    simulator.inject(FaultPlanReader.request(request, now()));
+  public FaultPlan inject(String request) {
+    FaultPlan more = FaultPlanReader.request(request, now());
+    ConfiguredFaults.checkSimulated(more, trainers.length, peers == null);
+    simulator.inject(more);
+    return more;
   }
 
   /** Lets a worker go for good. Without a server it hands in its work first; for tests. */
