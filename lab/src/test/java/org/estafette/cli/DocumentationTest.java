@@ -265,6 +265,9 @@ final class DocumentationTest {
       if (page.file().endsWith("CHANGELOG.md")) {
         continue; // It also names the keys that are gone.
       }
+      if (page.file().endsWith("metrics-file.md")) {
+        continue; // Its fields look like keys, and MetricsReferenceTest checks them.
+      }
       for (String code : page.codes()) {
         Matcher m = key.matcher(code.replaceFirst("^--set ", ""));
         if (!m.matches()
