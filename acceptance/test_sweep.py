@@ -60,7 +60,8 @@ def test_an_experiment_that_was_killed_has_the_curves_of_one_on_a_single_core(
     estafette: Estafette, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     conf = estafette.folder / "two.conf"
-    conf.write_text(CONFIGURATION + "\nexperiment { variants { a {}, b.strategy = sync }, seeds = 3 }")
+    experiment = "\nexperiment { variants { a {}, b.strategy = sync }, seeds = 3 }"
+    conf.write_text(CONFIGURATION + experiment)
     folder = estafette.folder / "parts"
     first = estafette.start("sweep", conf, "--out", folder)
     first.until((folder / "trials/4/config.conf").exists, "its fourth trial")
