@@ -61,6 +61,17 @@ final class TestRunTest {
   }
 
   @Test
+  void aSynchronousRoundShouldOutlastALostPush() throws Exception {
+    try (TestRun run = TestRun.inVirtualTime(TrainingConfig.tiny().set("strategy", "sync"))) {
+      run.await(RunEvent.of("worker-1", "applied"));
+      run.inject("kind = cut, from = worker-1, to = server, seconds = 100");
+      RunHistory history = run.finish();
+      assertThat(history.violations()).isEmpty();
+      assertThat(history.result().finished()).isTrue();
+    }
+  }
+
+  @Test
   void theSameTestShouldGiveTheSameRunAndTellItsListeners() throws Exception {
     List<String> messages = new ArrayList<>();
     List<Progress> progress = new ArrayList<>();

@@ -176,9 +176,9 @@ public non-sealed class CentralExchange extends Exchange {
   protected ServerWorker plainWorker(
       long run, double timeout, double secondsPerStep, @Nullable PushEncoder encoder) {
     // In a synchronous round the answer comes after the slowest worker's push, however long that
-    // takes.
-    return new LocalSgdWorker(
-        run, config.synchronous() ? Double.POSITIVE_INFINITY : timeout, secondsPerStep);
+    // takes. So a worker repeats its push only if an injected fault may have dropped it.
+    boolean repeats = !config.synchronous() || config.faults().enabled();
+    return new LocalSgdWorker(run, repeats ? timeout : Double.POSITIVE_INFINITY, secondsPerStep);
   }
 
   @Override
