@@ -81,7 +81,11 @@ final class ExamplesTest {
             InProcessCli.ROOT.resolve(
                 "system-tests/src/test/java/org/estafette/cli/ExamplesTest.java"));
     try (Stream<Path> all = Files.list(EXAMPLES)) {
-      List<String> names = all.map(p -> p.getFileName().toString()).toList();
+      // The fault tests are no part of a run, and their guide runs them.
+      List<String> names =
+          all.map(p -> p.getFileName().toString())
+              .filter(name -> !name.equals("fault-test"))
+              .toList();
       assertThat(names).hasSizeGreaterThanOrEqualTo(6);
       for (String name : names) {
         assertThat(EXAMPLES.resolve(name).resolve(name + ".conf")).exists();
