@@ -81,13 +81,16 @@ final class ExamplesTest {
             InProcessCli.ROOT.resolve(
                 "system-tests/src/test/java/org/estafette/cli/ExamplesTest.java"));
     try (Stream<Path> all = Files.list(EXAMPLES)) {
-      // The fault tests are no part of a run, and their guide runs them.
-      List<String> names =
-          all.map(p -> p.getFileName().toString())
-              .filter(name -> !name.equals("fault-test"))
-              .toList();
+      List<String> names = all.map(p -> p.getFileName().toString()).toList();
       assertThat(names).hasSizeGreaterThanOrEqualTo(6);
       for (String name : names) {
+        if (Files.isDirectory(EXAMPLES.resolve(name).resolve("src/test"))) {
+          // An example of tests has no configuration, so its guide must run it.
+          assertThat(InProcessCli.ROOT.resolve("docs/guides/write-a-" + name + ".md"))
+              .content()
+              .contains("docs/examples/" + name, "$ mvn -q -f " + name + " test");
+          continue;
+        }
         assertThat(EXAMPLES.resolve(name).resolve(name + ".conf")).exists();
         assertThat(page).contains("examples/" + name + "/");
         assertThat(here).contains("\"" + name);
