@@ -17,6 +17,7 @@ public record Pull(Header header, double secondsPerStep, boolean diverged, @Null
    * What a worker with a codec can do.
    *
    * @param adapts whether it sends the bits that it is asked for, once it compresses at all
+   * @param follows whether it has the memory to compress although its own link is fast
    * @param mayOverlap false if its machine has no memory for overlapped rounds
    * @param readsSeries whether an answer may be a series of encoded pushes
    * @param direct whether it can exchange directly with other workers
@@ -24,13 +25,14 @@ public record Pull(Header header, double secondsPerStep, boolean diverged, @Null
    */
   public record Offer(
       boolean adapts,
+      boolean follows,
       boolean mayOverlap,
       boolean readsSeries,
       boolean direct,
       @Nullable Initial initial) {
     /** The same offer with or without the direct exchange. */
     public Offer withDirect(boolean other) {
-      return new Offer(adapts, mayOverlap, readsSeries, other, initial);
+      return new Offer(adapts, follows, mayOverlap, readsSeries, other, initial);
     }
   }
 

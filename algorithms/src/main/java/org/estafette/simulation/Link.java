@@ -2,6 +2,7 @@ package org.estafette.simulation;
 
 import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
@@ -9,6 +10,7 @@ import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.server.direct.DirectWire;
+import org.estafette.device.CodecOps;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.Lease;
 
@@ -68,8 +70,15 @@ public record Link(double latency, double secondsPerElement) {
         || (message instanceof GlobalModel answer && answer.sums() != null);
   }
 
-  /** Bytes that a tensor takes. */
+  /**
+   * Bytes that a tensor takes. The fragments of long rounds count as equally long, as they are at
+   * full size. A miniature has only a few blocks in each.
+   */
   static long bytes(Lease tensor) {
+    Level level = EncodedVector.level(tensor);
+    if (level != null && level.isLong()) {
+      return CodecOps.bytes(level.bits(), tensor.values().length()) / level.fragments();
+    }
     EncodedVector.Payload encoded = EncodedVector.payload(tensor);
     return encoded == null ? PrefixLease.bytes(tensor) : encoded.bytes();
   }

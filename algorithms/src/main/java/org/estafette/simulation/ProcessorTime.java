@@ -2,12 +2,14 @@ package org.estafette.simulation;
 
 import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.memory.Lease;
 
@@ -67,8 +69,11 @@ public record ProcessorTime(long parameters) {
   }
 
   private double ofTensor(PeerId who, Lease tensor) {
-    // Only a fragment has less than a bit for each parameter.
-    double share = Math.min(1, (double) Float.SIZE * Link.bytes(tensor) / bytes(tensor));
+    Level level = EncodedVector.level(tensor);
+    double share =
+        level != null
+            ? 1.0 / level.fragments()
+            : Math.min(1, (double) Float.SIZE * Link.bytes(tensor) / bytes(tensor));
     return copies(share * (who.isServer() ? OF_SERVER : OF_WORKER));
   }
 

@@ -109,7 +109,8 @@ class EncodedPushesSimTest {
     PushEncoder encoder = codec.encoder(LENGTH);
     encoders.add(encoder);
     return new SimulatedWorkerParts<>(
-        new EncodingWorker(new LocalSgdWorker(1, 3, Double.NaN), encoder, 1, null, true),
+        new EncodingWorker(
+            new LocalSgdWorker(1, 3, Double.NaN), encoder, 1, null, EncodingWorker.Room.OVERLAP),
         new Rounds(),
         StepTime.constant(0.1 + 0.15 * slot));
   }

@@ -373,7 +373,7 @@ final class StableCrowdsTest {
               ? Scheduler.ofPeers(
                   SCHEDULE,
                   new BatchSize(BATCH, 1),
-                  new OptimizerLimits(Double.NaN, MOST_WEIGHT),
+                  new OptimizerLimits(Double.NaN, MOST_WEIGHT, false),
                   workers)
               : WholeStepRoster.ofPeers(SCHEDULE);
       PeerPaces.Limits limits =

@@ -99,7 +99,8 @@ final class OuterKernelsVectorSums {
 
     private static DoubleVector widen(long address) {
       return (DoubleVector)
-          FloatVector.fromMemorySegment(F, RawMemory.ALL, address, ORDER).castShape(D, 0);
+          FloatVector.fromMemorySegment(F, RawMemory.ALL, address, ORDER)
+              .convertShape(VectorOperators.F2D, D, 0);
     }
 
     static double dot(long a, long b, long length) {
@@ -145,10 +146,12 @@ final class OuterKernelsVectorSums {
       for (int j = 0; j < OuterKernels.LANES; j += D.length()) {
         DoubleVector p =
             (DoubleVector)
-                FloatVector.fromMemorySegment(F, RawMemory.ALL, a + 4L * j, ORDER).castShape(D, 0);
+                FloatVector.fromMemorySegment(F, RawMemory.ALL, a + 4L * j, ORDER)
+                    .convertShape(VectorOperators.F2D, D, 0);
         DoubleVector q =
             (DoubleVector)
-                FloatVector.fromMemorySegment(F, RawMemory.ALL, b + 4L * j, ORDER).castShape(D, 0);
+                FloatVector.fromMemorySegment(F, RawMemory.ALL, b + 4L * j, ORDER)
+                    .convertShape(VectorOperators.F2D, D, 0);
         p.fma(q, DoubleVector.fromArray(D, sums, j)).intoArray(sums, j);
       }
     }

@@ -145,6 +145,16 @@ public final class Blocks {
         Math.floorMod(turn - skipped, fragments));
   }
 
+  /** The number of fragments of which it is one; 1 if it has all blocks. */
+  public int fragments() {
+    return fragments;
+  }
+
+  /** Its number among those fragments. */
+  public int turn() {
+    return turn;
+  }
+
   /** Whether it leaves blocks out. */
   public boolean isFragment() {
     return fragments > 1;

@@ -117,7 +117,7 @@ final class ControlMessagesTest {
             6,
             0.25,
             9,
-            new Pull.Offer(true, false, true, false, new Pull.Initial(true, "0a1b"))),
+            new Pull.Offer(true, false, false, true, false, new Pull.Initial(true, "0a1b"))),
         new ServerMessage.Deregister(3, 2, null),
         new ServerMessage.Deregister(3, 2, "no memory on device 0"),
         new ServerMessage.WorkerPaused(3, 2, 1),

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.Blocks;
 import org.estafette.memory.Layout;
@@ -20,13 +21,13 @@ public final class AutoFormats {
   /** One of them. */
   public static final class Format {
     private final int number;
-    private final double bits;
+    private final Level level;
     private final int turn;
     private final Encoding encoding;
     private final Packing packing;
 
-    private Format(int number, double bits, int turn, Encoding encoding, Packing packing) {
-      this.bits = bits;
+    private Format(int number, Level level, int turn, Encoding encoding, Packing packing) {
+      this.level = level;
       this.turn = turn;
       this.number = number;
       this.encoding = encoding;
@@ -46,14 +47,18 @@ public final class AutoFormats {
       return encoding;
     }
 
-    /** For each parameter; below 1 for a fragment. */
+    public Level level() {
+      return level;
+    }
+
+    /** Its bits for each parameter of the model. */
     public double bits() {
-      return bits;
+      return level.perParameter();
     }
 
     /** The share of the parameters that it carries. */
     public double share() {
-      return Math.min(1, bits());
+      return 1.0 / level.fragments();
     }
 
     public Blocks blocks() {
@@ -63,6 +68,13 @@ public final class AutoFormats {
     /** The length of a whole message. */
     public long bytes() {
       return packing.bytes();
+    }
+
+    /** The mean length of the messages of its level. */
+    public long meanBytes() {
+      return level.fragments() == 1
+          ? bytes()
+          : PackedVector.bytes(blocks().fragment(0, 1), level.bits()) / level.fragments();
     }
 
     /** Writes the header of a message, and returns its values for the caller to write. */
@@ -86,17 +98,16 @@ public final class AutoFormats {
   public AutoFormats(Layout layout) {
     CodecProvider.Request request =
         new CodecProvider.Request(layout, 0, OptionValues.of(List.of(), Map.of()));
-    for (int index = 0; index < AutoProvider.CODECS.size(); index++) {
-      PushCodec codec = AutoProvider.codec(index, request);
-      double bits = AutoProvider.BITS.get(index);
-      for (int turn = 0; turn * bits < 1; turn++) {
+    for (Level level : AutoProvider.LEVELS) {
+      PushCodec codec = AutoProvider.codec(level, request);
+      for (int turn = 0; turn < level.fragments(); turn++) {
         codec.round(turn, Double.NaN);
         all.add(
             new Format(
                 all.size(),
-                bits,
+                level,
                 turn,
-                AutoProvider.CODECS.get(index).encoding(),
+                AutoProvider.provider(level).encoding(),
                 Objects.requireNonNull(Packing.of(codec))));
       }
     }

@@ -2,18 +2,21 @@ package org.estafette.algorithm.codec;
 
 import com.google.auto.service.AutoService;
 import java.lang.foreign.MemorySegment;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.PushPart;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,41 +28,64 @@ import org.jspecify.annotations.Nullable;
  * answer only after that step anyway. And fragments hold most of a push back for several rounds,
  * which costs more than such a wait, or than the overlap that it brings about.
  *
- * <p>That rule holds until the server's scheduler has measured the exchanges, and names the
- * {@linkplain PushCodec#bits bits}. The worker then only decides whether to begin compressing,
- * since only it can tell a slow link from slow copies.
+ * <p>That rule holds until the server's scheduler has measured the exchanges, and names a {@link
+ * Level}. The worker then only decides whether to begin compressing, since only it can tell a slow
+ * link from slow copies. It also begins if the run takes long rounds.
  */
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
-  static final List<CodecProvider> CODECS =
-      List.of(
+  private static final CodecProvider FRAGMENTS = new FragmentsProvider();
+
+  /** The codecs for a whole model, by their bits. */
+  private static final Map<Integer, CodecProvider> WHOLE =
+      Map.of(
+          8,
           new EightBitProvider(),
+          4,
           new FourBitProvider(),
+          2,
           new TwoBitProvider(),
-          new OneBitProvider(),
-          new FragmentsProvider(),
-          new FragmentsProvider());
+          1,
+          new OneBitProvider());
 
-  /** The bits that each of these codecs sends for a parameter. */
-  static final List<Double> BITS = List.of(8.0, 4.0, 2.0, 1.0, 0.5, 0.25);
+  private static final Level FINEST = new Level(8, 1);
+  private static final Level ONE_BIT = new Level(1, 1);
 
-  /** Only the scheduler chooses these, and halves only for a direct exchange. */
-  private static final Set<Double> SCHEDULED_BITS = Set.of(4.0, 0.5);
+  /** All levels that it can write. */
+  static final List<Level> LEVELS =
+      Stream.concat(
+              Stream.of(ONE_BIT, Level.QUARTER_BIT),
+              Stream.iterate(1, count -> count <= Level.MOST_FRAGMENTS, count -> 2 * count)
+                  .flatMap(count -> Stream.of(8, 4, 2).map(bits -> new Level(bits, count))))
+          .toList();
 
   private static final double SHARE_OF_ROUND = 0.1;
 
   /** The rest is for latency, encoding, and steps that are shorter than the last. */
   private static final double SHARE_OF_STEP = 0.7;
 
-  /** The fewest bits for a parameter in an encoding that this codec writes; NaN for any other. */
-  public static double bitsOf(Encoding encoding) {
-    int last = CODECS.stream().map(CodecProvider::encoding).toList().lastIndexOf(encoding);
-    return last < 0 ? Double.NaN : BITS.get(last);
+  /** The level of a push, if it is in an encoding that this codec writes; otherwise null. */
+  public static @Nullable Level levelOf(Lease push) {
+    Encoding encoding = EncodedVector.encoding(push);
+    if (FRAGMENTS.encoding().equals(encoding)) {
+      // A saved simulation does not keep the shape of the pushes that are on their way.
+      return Objects.requireNonNullElse(EncodedVector.level(push), Level.QUARTER_BIT);
+    }
+    return WHOLE.entrySet().stream()
+        .filter(whole -> whole.getValue().encoding().equals(encoding))
+        .map(whole -> new Level(whole.getKey(), 1))
+        .findAny()
+        .orElse(null);
   }
 
-  /** The codec at that place of the list, for a vector of which the rest is kept. */
-  static PushCodec codec(int index, Request request) {
-    CodecProvider provider = CODECS.get(index);
+  /** The kind of codec that writes a level. */
+  static CodecProvider provider(Level level) {
+    return level.fragments() > 1 ? FRAGMENTS : Objects.requireNonNull(WHOLE.get(level.bits()));
+  }
+
+  /** Such a codec, for a vector of which the rest is kept. */
+  static PushCodec codec(Level level, Request request) {
+    CodecProvider provider = provider(level);
     Request own =
         new Request(
                 request.layout(),
@@ -67,9 +93,7 @@ public final class AutoProvider implements CodecProvider {
                 OptionValues.of(provider.methodInfo().options(), Map.of()))
             .with(true)
             .on(request.kernels());
-    return BITS.get(index) < 1
-        ? FragmentsProvider.inOneBit(own, (int) (1 / BITS.get(index)))
-        : provider.create(own);
+    return level.fragments() > 1 ? FragmentsProvider.codec(own, level) : provider.create(own);
   }
 
   @Override
@@ -91,7 +115,7 @@ public final class AutoProvider implements CodecProvider {
   private static final class Codec implements PushCodec, Packing.Source, PartialCodec {
     private final Layout layout;
     private final Request request;
-    private final List<PushCodec> codecs;
+    private final Map<Level, PushCodec> codecs = new HashMap<>();
     private final int flushEvery;
 
     /** One error buffer shared by all codecs; null until a push has been compressed. */
@@ -99,34 +123,42 @@ public final class AutoProvider implements CodecProvider {
 
     private @Nullable CodecProvider writer;
 
-    /** Whether the next push flushes the accumulated error, using the first codec. */
+    /** Whether the next push flushes the accumulated error, with the finest level. */
     private boolean flushes;
 
     private double seconds = Double.NaN;
     private double stepSeconds;
     private boolean overlaps;
     private boolean whole;
-    private double bits;
+    private long turn;
+    private @Nullable Level wanted;
     private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
     Codec(Request request) {
       this.layout = request.layout();
       this.flushEvery = request.flushEvery();
       this.request = request;
-      this.codecs =
-          IntStream.range(0, CODECS.size()).mapToObj(index -> codec(index, request)).toList();
+    }
+
+    private PushCodec of(Level level) {
+      return codecs.computeIfAbsent(level, _ -> codec(level, request));
     }
 
     @Override
     public long maxBytes() {
-      return codecs.stream().mapToLong(PushCodec::maxBytes).max().orElseThrow();
+      // The header of each block can make a level with fewer bits the longest, if tensors are tiny.
+      return LEVELS.stream()
+          .filter(level -> level.fragments() <= 2)
+          .mapToLong(level -> of(level).maxBytes())
+          .max()
+          .orElseThrow();
     }
 
     @Override
     public void round(long number, double roundSeconds) {
       seconds = roundSeconds;
       flushes = ErrorFeedback.flushes(number, flushEvery);
-      codecs.forEach(c -> c.round(number, roundSeconds));
+      turn = number;
     }
 
     @Override
@@ -141,8 +173,8 @@ public final class AutoProvider implements CodecProvider {
     }
 
     @Override
-    public void bits(double chosen) {
-      bits = chosen;
+    public void level(@Nullable Level chosen) {
+      wanted = chosen != null && LEVELS.contains(chosen) ? chosen : null;
     }
 
     @Override
@@ -161,17 +193,20 @@ public final class AutoProvider implements CodecProvider {
       return 2 * bytes / bytesPerSecond <= Math.max(SHARE_OF_ROUND * seconds, ofStep);
     }
 
-    private boolean suits(int codec) {
-      return bits > 0
-          ? BITS.get(codec) <= bits
-          : !SCHEDULED_BITS.contains(BITS.get(codec))
-              && fitsLink(codecs.get(codec).maxBytes(), overlaps || BITS.get(codec) == 1);
+    /** The level that the worker takes while the server has no wish. */
+    private Level ownChoice() {
+      return Stream.of(FINEST, new Level(2, 1), ONE_BIT)
+          .filter(level -> fitsLink(of(level).maxBytes(), overlaps || level.equals(ONE_BIT)))
+          .findFirst()
+          .orElse(Level.QUARTER_BIT);
     }
 
     /** An accumulated error must still be sent, so there is no way back to float32. */
     @Override
     public boolean encodesNext() {
-      return feedback != null || !fitsLink(Float.BYTES * layout.length(), overlaps);
+      return feedback != null
+          || (wanted != null && wanted.isLong())
+          || !fitsLink(Float.BYTES * layout.length(), overlaps);
     }
 
     @Override
@@ -185,19 +220,17 @@ public final class AutoProvider implements CodecProvider {
     }
 
     private ErrorFeedback choose() {
-      int chosen = 0;
-      int last = whole ? BITS.indexOf(1.0) : codecs.size() - 1;
-      while (!flushes && chosen < last && !suits(chosen)) {
-        chosen++;
-      }
-      writer = CODECS.get(chosen);
-      return ensureFeedback().with(codecs.get(chosen));
+      Level usual = flushes ? FINEST : wanted != null ? wanted : ownChoice();
+      Level chosen = whole && usual.fragments() > 1 ? ONE_BIT : usual;
+      writer = provider(chosen);
+      of(chosen).round(turn, seconds);
+      return ensureFeedback().with(of(chosen));
     }
 
     private ErrorFeedback ensureFeedback() {
       ErrorFeedback started = feedback;
       if (started == null) {
-        started = new ErrorFeedback(codecs.getFirst(), request.flushing(0));
+        started = new ErrorFeedback(of(FINEST), request.flushing(0));
         feedback = started;
       }
       return started;

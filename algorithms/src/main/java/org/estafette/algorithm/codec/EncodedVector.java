@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.estafette.algorithm.Level;
+import org.estafette.algorithm.Update;
+import org.estafette.memory.Blocks;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
@@ -33,6 +36,13 @@ public final class EncodedVector implements Lease {
   private @Nullable Lease bytes;
 
   private final @Nullable Encoding arrived;
+
+  /** The blocks that its bytes carry; null unless these are one packed vector. */
+  private volatile @Nullable Blocks blocks;
+
+  /** The bits of each element of those blocks. */
+  private volatile int bits;
+
   private volatile @Nullable Payload payload;
   private volatile boolean settled;
 
@@ -90,7 +100,37 @@ public final class EncodedVector implements Lease {
     EncodedVector packed = new EncodedVector(null, encoding, leases);
     packed.terms = List.copyOf(terms);
     packed.bytes = bytes;
+    if (terms.size() == 1) {
+      packed.carries(terms.getFirst().blocks(), terms.getFirst().bits());
+    }
     return packed;
+  }
+
+  /** Stands for a push whose values have gone to other workers in that format. */
+  public static EncodedVector elsewhere(AutoFormats.Format format) {
+    EncodedVector absent = arrived(Update.NO_TENSOR, format.encoding());
+    absent.carries(format.blocks(), format.level().bits());
+    return absent;
+  }
+
+  private void carries(Blocks carried, int bitsOfEach) {
+    bits = bitsOfEach;
+    blocks = carried;
+  }
+
+  /** The blocks in which a push was packed, even if it has been decoded since; null for none. */
+  public static @Nullable Blocks blocks(Lease push) {
+    return push instanceof EncodedVector v ? v.blocks : null;
+  }
+
+  /** The level of a packed push, or of a fragment that is about to be sent; otherwise null. */
+  public static @Nullable Level level(Lease tensor) {
+    Blocks carried = blocks(tensor);
+    if (carried != null) {
+      return new Level(((EncodedVector) tensor).bits, carried.fragments());
+    }
+    Payload encoded = payload(tensor);
+    return encoded == null ? null : FragmentsProvider.levelOf(encoded);
   }
 
   /** The encoding in which a tensor is sent or was received; null if it is not encoded. */
@@ -125,6 +165,7 @@ public final class EncodedVector implements Lease {
     Objects.requireNonNull(vector).close();
     vector = null;
     terms = List.of(values);
+    carries(values.blocks(), values.bits());
     bytes = encoded.memory().retain();
     setPayload(encoded);
   }

@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * workers always add up to what they would be without the codec.
  *
  * <p>A worker steps ahead by {@code exchange.step-ahead} times its error. Tuning takes 1/√K for K
- * workers, but at least 0.5, because part of the error is noise that the other workers cancel. The
- * error is discarded, since it may be the cause, if training diverges or a push is refused as
- * damaged, expired or in quarantine.
+ * workers, but at least 0.5, because part of the error is noise that the other workers cancel. In
+ * long rounds it steps ahead in full. The error is discarded, since it may be the cause, if
+ * training diverges or a push is refused as damaged, expired or in quarantine.
  */
 final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
   /** Name of the error buffer among the codec's vectors. */

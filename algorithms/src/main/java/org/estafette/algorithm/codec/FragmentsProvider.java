@@ -6,6 +6,7 @@ import java.lang.foreign.ValueLayout;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.PushPart;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
@@ -35,11 +36,12 @@ public final class FragmentsProvider implements PackedProvider {
   private static final Option<Integer> BITS =
       Option.integer("fragment-bits", 1, Range.within(1, 8), "Bits per element: 1, 2, 4 or 8.");
 
+  private static final String NAME = "fragments";
   private static final int HEADER_BYTES = 2 * Integer.BYTES + 1;
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("fragments", "One model fragment per push, quantized.", COUNT, BITS)
+    return MethodInfo.of(NAME, "One model fragment per push, quantized.", COUNT, BITS)
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 
@@ -62,9 +64,23 @@ public final class FragmentsProvider implements PackedProvider {
     return Optional.of(create(request));
   }
 
-  /** A codec with so many fragments of one bit. */
-  static PushCodec inOneBit(Request request, int count) {
-    return new Codec(request.kernels(), request.layout(), count, 1);
+  /** A codec that writes that level. */
+  static PushCodec codec(Request request, Level level) {
+    return new Codec(request.kernels(), request.layout(), level.fragments(), level.bits());
+  }
+
+  /** The level of encoded bytes; null unless they are a fragment. */
+  static @Nullable Level levelOf(EncodedVector.Payload payload) {
+    return payload.encoding().codec().equals(NAME)
+        ? new Level(
+            payload.segment().get(ValueLayout.JAVA_BYTE, 8),
+            payload.segment().get(ValueLayout.JAVA_INT_UNALIGNED, 0))
+        : null;
+  }
+
+  /** The level of a codec; null unless it is of this kind. */
+  static @Nullable Level levelOf(PushCodec codec) {
+    return codec instanceof Codec own ? new Level(own.bits, own.count) : null;
   }
 
   /** The part that a codec sends next; null unless it sends fragments. */

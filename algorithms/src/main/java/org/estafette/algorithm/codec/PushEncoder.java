@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.PushPart;
 import org.estafette.algorithm.random.CounterRandom;
@@ -44,6 +45,7 @@ public final class PushEncoder implements PushPreparation {
   private final CodecProvider provider;
   private final PushCodec codec;
   private final Encoding encoding;
+  private final CodecProvider.Request request;
   private final Layout layout;
   private final long key;
   private final VectorPool buffers;
@@ -64,6 +66,7 @@ public final class PushEncoder implements PushPreparation {
     this.codec = codec;
     this.encoding = provider.encoding();
     this.readsAnswers = provider.createForAnswers(request).isPresent();
+    this.request = request;
     this.layout = request.layout();
     this.key = CounterRandom.key(KEY, request.seed());
     this.buffers =
@@ -128,6 +131,23 @@ public final class PushEncoder implements PushPreparation {
         feedback || own > 0,
         // Any codec with feedback may send its last pushes in one bit, and is answered likewise.
         feedback || provider.createForAnswers(request).isPresent());
+  }
+
+  /**
+   * Returns an encoder like this one of answers, for a worker that sends fragments at that level.
+   */
+  public PushEncoder withFragments(Level level) {
+    return new PushEncoder(provider, FragmentsProvider.codec(request, level), request);
+  }
+
+  /** Whether both encode in the same way. */
+  public boolean isLike(PushEncoder other) {
+    return encoding.equals(other.encoding) && Objects.equals(fragments(), other.fragments());
+  }
+
+  /** The level of its fragments; null unless it always sends some. */
+  public @Nullable Level fragments() {
+    return FragmentsProvider.levelOf(codec);
   }
 
   /** Like {@link #of}, for the server's answers to one worker. */
@@ -229,8 +249,10 @@ public final class PushEncoder implements PushPreparation {
   public synchronized void round(
       long round, @Nullable PushFormat format, double seconds, boolean mayBeWhole) {
     codec.round(format == null ? round : format.turn(), seconds);
-    codec.bits(format == null ? 0 : format.bits());
+    Level level = format == null ? null : format.level();
+    codec.bits(level == null ? 0 : level.perParameter());
     if (codec instanceof PartialCodec partial) {
+      partial.level(level);
       partial.whole(mayBeWhole && (stopping || (format != null && format.whole())));
     }
   }
@@ -346,7 +368,7 @@ public final class PushEncoder implements PushPreparation {
       return parameters;
     }
     // Without a wish, such a codec chooses by the time that the round will have taken.
-    boolean certain = !adapts() || (format != null && format.bits() > 0);
+    boolean certain = !adapts() || (format != null && format.level() != null);
     return new RoundStart(
         parameters, certain && next.blocks().isFragment() ? next.blocks() : null, true);
   }

@@ -41,7 +41,7 @@ public final class Agreement {
   void add(int slot, byte[] sketch, double relative, int workers) {
     if (sketch.length != last.length) {
       last = new byte[sketch.length];
-    } else if (slot != lastSlot) {
+    } else if (slot != lastSlot && !areApart(sketch, last)) {
       double kept = 1 - 1.0 / Math.max(LEAST_COSINES, workers);
       double weight = Math.sqrt(relative * lastWeight);
       cosines = kept * cosines + weight * cosine(sketch, last);
@@ -50,6 +50,20 @@ public final class Agreement {
     System.arraycopy(sketch, 0, last, 0, sketch.length);
     lastSlot = slot;
     lastWeight = relative;
+  }
+
+  /** Two different fragments of the model say nothing about the agreement. */
+  private static boolean areApart(byte[] a, byte[] b) {
+    boolean inA = false;
+    boolean inB = false;
+    for (int i = 0; i < a.length; i++) {
+      if (a[i] != 0 && b[i] != 0) {
+        return false;
+      }
+      inA |= a[i] != 0;
+      inB |= b[i] != 0;
+    }
+    return inA && inB;
   }
 
   /**

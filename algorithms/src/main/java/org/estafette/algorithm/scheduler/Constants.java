@@ -142,26 +142,14 @@ public final class Constants {
 
   // How many bits it sends.
 
-  /** Steps of the run in which the limits of links were measured; see {@link RoundPlan#scaled}. */
-  static final double USUAL_RUN = 1000;
-
-  /** The same with 8, 4 or 2 bits, from runs of a small GPT. */
-  static final double COMPRESSED_STEPS = 1.5;
-
-  /** The same with one bit, beyond which fragments travel. With 1.5 steps: 9 and 6 %. */
-  static final double ONE_BIT_STEPS = 3;
-
   /**
-   * The same with half of the model in one bit, which loses less than a quarter if it is rounded
-   * twice.
+   * The share of a round that the bytes of an exchange may take. The rest is for latency, and for
+   * workers whose steps vary.
    */
-  static final double HALF_BIT_STEPS = 4.5;
+  static final double FILL = 0.7;
 
-  /**
-   * Steps up to which these limits grow in a direct exchange. Without this, four machines lose 5 to
-   * 10 % in long runs of 68,000 parameters, and 20 % or more with 0.4 million.
-   */
-  static final double MOST_DIRECT_STEPS = 3;
+  /** Steps that one bit may take in short rounds, beyond which fragments travel. */
+  static final double ONE_BIT_STEPS = 1.5;
 
   /**
    * Exchanges within which giving up more bits shows them to be a mistake, and the factor on the
@@ -173,15 +161,18 @@ public final class Constants {
   public static final double COST_OF_HIDDEN = 0.25;
 
   /**
-   * Rounds after which a worker may jump to the others' fragment again, so that it sends all of
-   * them. Without any jumps: 12 and 4 %.
+   * Turns of all fragments after which a worker may jump to the others' fragment again, so that it
+   * sends all of them. Without any jumps: 12 and 4 %.
    */
-  public static final int ROUNDS_BETWEEN_JUMPS = 8;
+  public static final int CYCLES_BETWEEN_JUMPS = 2;
 
   // Who waits.
 
-  /** Steps of the longest exchange that still helps. At 8.6 steps, four machines gain nothing. */
-  static final double MOST_EXCHANGE_STEPS = 8;
+  /**
+   * Exchanges that must fit into a run for a worker to help. At 8.6 steps each, four machines gain
+   * nothing in 1,000 steps.
+   */
+  static final double FEWEST_EXCHANGES = 160;
 
   /** The factor by which a time must beat its limit to undo a decision: 12 and 9 %. */
   static final double MARGIN = 1.2;
@@ -263,12 +254,58 @@ public final class Constants {
   /** The least outer rate, which long runs reach: 12 and 7 %. */
   static final double LEAST_OUTER_RATE = 1 / 3.0;
 
+  // Long rounds.
+
   /** Steps of a round from which outer momentum gains more than it overshoots: 8 and 11 %. */
   static final double LONG_ROUND = 4;
 
-  /** That momentum in a large crowd, from runs of a small GPT. */
+  /** That momentum in a run of many cycles. With 0.55 or 0.8, four machines lose 5 or 11 %. */
   static final double MOMENTUM = 0.7;
 
-  /** The share of the weights that others must have. Two workers gain nothing for its memory. */
-  static final double LEAST_OTHERS = 0.6;
+  /** That momentum in a run of very few cycles. */
+  static final double LEAST_MOMENTUM = 0.4;
+
+  /**
+   * The factor by which a push moves the model farther than its weight by agreement. Four machines
+   * lose 4 % with 1 and a higher inner rate, and sixteen lose 20 % with 2.
+   */
+  static final double GAIN = 1.3;
+
+  /** Cycles of a run from which momentum and gain are full. With 125, less of both gains 7 %. */
+  static final double MANY_CYCLES = 250;
+
+  /**
+   * Steps of the shortest cycle, in which each fragment has one turn. Two steps learn no more than
+   * eight, and cost the processors four times as much.
+   */
+  static final double SHORTEST_CYCLE = 4;
+
+  /**
+   * The cycles that a run should have for each unit of its crowd's speed, before they get longer.
+   * In 2,000 steps, four machines do best with cycles of 8 steps, and sixteen with 4.
+   */
+  static final double USUAL_CYCLES = 100;
+
+  /**
+   * Exchanges of the whole model in 2 bits that must fit into a run of long rounds. With 70,
+   * sixteen guests gain 6 % more from short rounds in one bit.
+   */
+  static final double FEWEST_CYCLES = 100;
+
+  /** The share of a step from which a worker's copies are worth long rounds. An estimate. */
+  static final double SHARE_OF_COPIES = 0.025;
+
+  /** The share of the crowd's speed for whose links all workers take long rounds. An estimate. */
+  static final double COSTLY_SHARE = 0.25;
+
+  /**
+   * Exchanges of the whole model in 2 bits that must fit into a run from random weights, for a
+   * worker to help. With 18, four machines gained 1.07, and with 13, sixteen gained 0.97.
+   */
+  static final double FEWEST_BULKS = 20;
+
+  /**
+   * Steps from random weights in which only a fast line helps. In 60, a home's line lost a third.
+   */
+  static final double EARLY_STEPS = 175;
 }

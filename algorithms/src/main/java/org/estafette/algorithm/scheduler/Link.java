@@ -1,44 +1,27 @@
 package org.estafette.algorithm.scheduler;
 
 import static org.estafette.algorithm.scheduler.Constants.BRIEF_RISE;
-import static org.estafette.algorithm.scheduler.Constants.COMPRESSED_STEPS;
-import static org.estafette.algorithm.scheduler.Constants.HALF_BIT_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.FILL;
+import static org.estafette.algorithm.scheduler.Constants.FIRST_PAUSE;
+import static org.estafette.algorithm.scheduler.Constants.LEAST_LATE;
 import static org.estafette.algorithm.scheduler.Constants.MARGIN;
-import static org.estafette.algorithm.scheduler.Constants.MOST_DIRECT_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.ONE_BIT_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.SHARE_OF_COPIES;
+import static org.estafette.algorithm.scheduler.Constants.SLACK;
+import static org.estafette.algorithm.scheduler.Constants.USUAL_FACTOR;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.function.ToDoubleFunction;
+import org.estafette.algorithm.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a {@link LinkPlan} from the times of a link, and follows a link that changes. Fewer bits
- * allow shorter rounds, but hold more of each update back for the next one. So it takes the most
- * bits whose time on the line is short for a run of this length. The time that processors take
+ * Chooses a {@link LinkPlan} from the times of a link, and follows a link that changes. It takes
+ * the first of the {@link Levels} whose time on the line is short. The time that processors take
  * counts only towards the length of rounds.
  */
 public final class Link {
-
-  /**
-   * @param steps that the bytes of an exchange may take in a {@linkplain RoundPlan#scaled usual
-   *     run}
-   */
-  private record Level(double bits, double steps) {}
-
-  /** Half of the model in one bit, which only a direct exchange knows. */
-  private static final double HALF = 0.5;
-
-  /** A worker that compresses its pushes owes its error, so float32 is ruled out. */
-  private static final List<Level> COMPRESSED =
-      List.of(
-          new Level(8, COMPRESSED_STEPS),
-          new Level(4, COMPRESSED_STEPS),
-          new Level(2, COMPRESSED_STEPS),
-          new Level(1, ONE_BIT_STEPS),
-          new Level(HALF, HALF_BIT_STEPS),
-          new Level(Transfer.FEWEST_BITS, Double.POSITIVE_INFINITY));
-
-  private static final List<Level> PLAIN = List.of(new Level(Float.SIZE, Double.POSITIVE_INFINITY));
 
   /**
    * How the bits have changed. Lines let short bursts through at once, so that small exchanges can
@@ -81,7 +64,7 @@ public final class Link {
       new State(List.of(), null, Double.NaN, new Changes(false, 0, 0, 0), null);
 
   public final LinkTimes times;
-  private List<Level> levels = PLAIN;
+  private boolean adapts;
   private Changes changes = NEW.changes();
   private @Nullable LinkPlan plan;
 
@@ -89,6 +72,17 @@ public final class Link {
   private boolean mayOverlap = true;
 
   private double shortestOverlap;
+
+  /** The seconds of a round that the latest plan of long rounds has reckoned with. */
+  private double round;
+
+  private boolean mayFollow;
+
+  /** Whether the worker has been asked to compress while its link had room for float32. */
+  private boolean asked;
+
+  /** The plans in a row at which such a worker's exchanges took far longer than the others'. */
+  private int slowRounds;
 
   /** Whether the latest exchange was a direct one. A simulation with those is never saved. */
   private boolean direct;
@@ -103,13 +97,43 @@ public final class Link {
 
   /** Whether the worker has begun to send the bits that it is asked for. */
   public boolean adapts() {
-    return levels.equals(COMPRESSED);
+    return adapts;
   }
 
   /** Forgets the exchanges so far, and says whether the worker {@link #adapts} from now on. */
-  public void restart(boolean adapts) {
-    levels = adapts ? COMPRESSED : PLAIN;
+  public void restart(boolean compresses) {
+    LinkPlan followed = compresses && follows() ? plan : null;
+    adapts = compresses;
+    asked &= compresses;
     restore(NEW);
+    plan = followed;
+  }
+
+  /** Records whether the worker can compress on a fast link, for the sake of long rounds. */
+  public void allowFollowing(boolean allowed) {
+    mayFollow = allowed;
+    asked &= allowed;
+  }
+
+  /** Whether the worker sends the others' fragments, although its own link is fast. */
+  public boolean follows() {
+    return asked && takesTurns();
+  }
+
+  /** Whether the worker is to send the fragments of long rounds. */
+  boolean takesTurns() {
+    return plan != null && plan.level().isLong();
+  }
+
+  /** Takes over the others' plan, since the worker's answers may wait for their exchanges. */
+  void follow(LinkPlan usual) {
+    Transfer own = times.usual;
+    boolean slow =
+        adapts && own != null && own.seconds() > USUAL_FACTOR * Math.max(usual.seconds(), round);
+    slowRounds = slow ? slowRounds + 1 : 0;
+    // A link that has become slow needs a plan of its own.
+    asked = slowRounds < FIRST_PAUSE;
+    plan = usual;
   }
 
   /** Records whether the worker's pushes go to the owners of their slices. */
@@ -158,52 +182,119 @@ public final class Link {
   }
 
   /**
-   * Chooses anew for the steps of that run.
+   * Whether short rounds would cost this worker much: if its copies take a notable part of a step,
+   * or if it could not wait for an exchange of 8 bits.
+   */
+  boolean isCostly(double step) {
+    Transfer known = times.usual;
+    double margin = takesTurns() ? MARGIN * MARGIN : 1;
+    boolean copiesMuch = margin * copies > SHARE_OF_COPIES * step;
+    if (asked || known == null) {
+      return asked && copiesMuch;
+    }
+    if (!adapts) {
+      // The copies are an estimate, which a measured exchange can refute.
+      return copiesMuch && known.seconds() > SHARE_OF_COPIES * step;
+    }
+    double further = bytes(known, step) * Math.max(0, Byte.SIZE / known.bits() - 1);
+    return copiesMuch || margin * (known.seconds() + further) > SLACK * step;
+  }
+
+  /**
+   * Chooses anew for a run that exchanges whole models as long as it can.
    *
    * @param longestStall the steps for which workers rather wait than train on a stale model
    */
-  public void replan(RoundPlan run, double longestStall) {
-    Transfer known = times.usual;
+  void planShortRounds(RoundPlan run, double longestStall) {
     double step = run.fastestStep();
-    if (known == null || !(step > 0)) {
-      return;
-    }
-    List<Level> levels =
-        this.levels.stream().filter(level -> direct || level.bits() != HALF).toList();
-    for (int i = 0; i < levels.size(); i++) {
-      Level level = levels.get(i);
-      if (level.bits() > known.bits() && !changes.mayRise(known) && i + 1 < levels.size()) {
-        continue;
-      }
-      // A guess of a step's latency makes the worker try the next level, which costs little and
-      // shows the truth. Beyond that level, a wrong guess could cost much.
-      boolean isNext = i + 1 == levels.size() || levels.get(i + 1).bits() <= known.bits();
-      double latency = Double.isNaN(times.latency) ? step : times.latency;
-      double fixed = isNext ? Math.min(known.seconds(), Math.max(times.computing, latency)) : 0;
-      double bytes = (known.seconds() - fixed) * level.bits() / known.bits();
-      // No round is shorter than a step, so even the shortest run can give one bit that long.
-      double most = Math.max(limit(level, run), level.bits() == 1 ? step : 0);
-      if (!(bytes > most * (level.bits() == known.bits() ? MARGIN : 1))) {
-        boolean overlapped = plan != null && plan.overlaps();
-        double stall = longestStall * step / (overlapped ? MARGIN : 1);
-        // The time of an overlapped exchange leaves the copies out.
-        plan =
-            new LinkPlan(
-                level.bits(), fixed + bytes, fixed + bytes + (overlapped ? copies : 0) > stall);
-        return;
-      }
+    boolean overlapped = plan != null && plan.overlaps();
+    LinkPlan chosen =
+        choose(
+            adapts ? Levels.SHORT : List.of(Level.PLAIN),
+            step,
+            level -> step * (level.bits() == 1 ? ONE_BIT_STEPS : FILL));
+    if (chosen != null) {
+      double stall = longestStall * step / (overlapped ? MARGIN : 1);
+      // The time of an overlapped exchange leaves the copies out.
+      plan =
+          new LinkPlan(
+              chosen.level(),
+              chosen.seconds(),
+              chosen.seconds() + (overlapped ? copies : 0) > stall);
+    } else if (takesTurns()) {
+      plan = null;
     }
   }
 
   /**
-   * The seconds that the bytes of an exchange may take. They grow with the length of the run, but
-   * little in a direct exchange, where halves of the model lose less than longer rounds do.
+   * Chooses anew for a run whose fragments take turns, each during the steps of a round.
+   *
+   * @param cycle the steps in which all fragments should have their turn
    */
-  private double limit(Level level, RoundPlan run) {
-    double scaled = run.scaled(level.steps());
-    return direct
-        ? Math.min(scaled, Math.max(level.steps(), MOST_DIRECT_STEPS) * run.fastestStep())
-        : scaled;
+  void planLongRounds(RoundPlan run, double cycle) {
+    Transfer known = times.usual;
+    double step = run.fastestStep();
+    if (known == null) {
+      return;
+    }
+    // Smaller fragments would not shorten the latency, so a round must outlast it.
+    double latency = asked || !adapts ? 0 : known.seconds() - bytes(known, 0);
+    round = step * Math.ceil(Math.max(1, Math.max(shortestOverlap, latency) / step - SLACK));
+    asked |= !adapts && mayFollow && known.seconds() - times.computing <= round;
+    if (!adapts && !asked) {
+      planShortRounds(run, SLACK);
+      return;
+    }
+    plan = choose(Levels.ofLongRounds(run, cycle, copies, round), step, _ -> FILL * round);
+  }
+
+  /**
+   * The seconds that the bytes of a whole model in two bits would take, there and back; 0 if the
+   * link needs no compression, or has not been measured.
+   */
+  double bulk(double step) {
+    Transfer known = times.usual;
+    return known == null || !adapts || asked
+        ? 0
+        : bytes(known, Math.min(step, LEAST_LATE)) * 2 / known.bits();
+  }
+
+  /**
+   * The seconds of an exchange that fewer bits would save.
+   *
+   * @param guess stands for a latency that is not known yet
+   */
+  private double bytes(Transfer known, double guess) {
+    double latency = Double.isNaN(times.latency) ? guess : times.latency;
+    return Math.max(0, known.seconds() - Math.max(times.computing, latency));
+  }
+
+  /**
+   * An overlapped plan with the first of these levels whose bytes take at most their limit, or with
+   * the last. It is null until an exchange and a step have been measured.
+   */
+  private @Nullable LinkPlan choose(
+      List<Level> levels, double step, ToDoubleFunction<Level> limit) {
+    Transfer known = times.usual;
+    if (known == null || !(step > 0)) {
+      return null;
+    }
+    for (int i = 0; ; i++) {
+      Level level = levels.get(i);
+      double bits = level.perParameter();
+      boolean last = i + 1 == levels.size();
+      if (bits > known.bits() && !changes.mayRise(known) && !last) {
+        continue;
+      }
+      // A guess of a step's latency makes the worker try the next level, which costs little and
+      // shows the truth. Beyond that level, a wrong guess could cost much.
+      boolean isNext = last || levels.get(i + 1).perParameter() <= known.bits();
+      double fixed = isNext ? known.seconds() - bytes(known, step) : 0;
+      double bytes = (known.seconds() - fixed) * bits / known.bits();
+      if (last || !(bytes > limit.applyAsDouble(level) * (bits == known.bits() ? MARGIN : 1))) {
+        return new LinkPlan(level, fixed + bytes, true);
+      }
+    }
   }
 
   /** Null until an exchange and a step have been measured. */

@@ -38,6 +38,13 @@ public record LinkTerms(
         : costAmongSeveral();
   }
 
+  /** The same for a worker whose fellows all wait, even if it does not overlap; 0 for any other. */
+  public double costWhileOthersWait() {
+    boolean alone =
+        all.count() == 1 && all.all().stream().anyMatch(worker -> worker.setAside() != null);
+    return alone && !schedule.longRoundsAlone() ? costOfCopies() : 0;
+  }
+
   private double costAmongSeveral() {
     return new CopyCost(parameters).amongSeveral(batches / all.fastestSpeed());
   }

@@ -7,5 +7,6 @@ package org.estafette.algorithm.scheduler;
  *     from the tokens that it reports
  * @param mostWeight that all updates in flight may have together. It is below {@link
  *     Constants#MOST_WEIGHT} if the learning rate already grows with the crowd
+ * @param longRounds whether the run may take {@link LongRounds}
  */
-public record OptimizerLimits(double peakRate, double mostWeight) {}
+public record OptimizerLimits(double peakRate, double mostWeight, boolean longRounds) {}

@@ -1,16 +1,33 @@
 package org.estafette.algorithm.scheduler;
 
+import static org.estafette.algorithm.scheduler.Constants.CHANCE;
 import static org.estafette.algorithm.scheduler.Constants.COLD_SECONDS;
+import static org.estafette.algorithm.scheduler.Constants.COSTLY_SHARE;
+import static org.estafette.algorithm.scheduler.Constants.EARLY_STEPS;
+import static org.estafette.algorithm.scheduler.Constants.FEWEST_BULKS;
+import static org.estafette.algorithm.scheduler.Constants.FEWEST_CYCLES;
+import static org.estafette.algorithm.scheduler.Constants.FILL;
+import static org.estafette.algorithm.scheduler.Constants.LEAST_LATE;
+import static org.estafette.algorithm.scheduler.Constants.MARGIN;
+import static org.estafette.algorithm.scheduler.Constants.SHORTEST_CYCLE;
+import static org.estafette.algorithm.scheduler.Constants.USUAL_CYCLES;
 
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The links of a server's workers. Each has its own plan, and a slow one delays only its worker.
  *
  * @param longestStall the steps for which a worker rather waits for an exchange than overlaps it
+ * @param mayTakeTurns whether the run may take {@link LongRounds} in fragments
  */
-record OwnLinks(double longestStall) implements Links {
+record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
   @Override
   public @Nullable LinkPlan plan(TimedWorker worker) {
     return worker.link().plan();
@@ -29,10 +46,100 @@ record OwnLinks(double longestStall) implements Links {
   }
 
   @Override
-  public void replan(Collection<? extends TimedWorker> workers, RoundPlan run) {
+  public int replan(Collection<? extends TimedWorker> workers, RoundPlan run) {
+    List<? extends TimedWorker> crowd =
+        workers.stream().filter(w -> w.usable() && w.setAside() == null && w.speed() > 0).toList();
+    double step = run.fastestStep();
+    double longestBulk =
+        step * Math.max(run.runSteps() / FEWEST_CYCLES, ofShortestCycle(run.runSteps()));
+    boolean takesTurns =
+        mayTakeTurns
+            && crowd.size() > 1
+            && shareOf(crowd, link -> link.isCostly(step)) >= COSTLY_SHARE
+            && shareOf(
+                    crowd, link -> link.bulk(step) > longestBulk * (link.takesTurns() ? MARGIN : 1))
+                < COSTLY_SHARE;
+    double together = step * crowd.stream().mapToDouble(TimedWorker::speed).sum();
+    double cycle =
+        Math.clamp(
+            run.runSteps() / (USUAL_CYCLES * Math.max(1, together)),
+            SHORTEST_CYCLE,
+            2 * SHORTEST_CYCLE);
     for (TimedWorker worker : workers) {
       Link link = worker.link();
-      link.replan(run, link.mayOverlap() ? longestStall : Double.POSITIVE_INFINITY);
+      if (takesTurns && link.mayOverlap()) {
+        link.planLongRounds(run, cycle);
+      } else {
+        link.planShortRounds(run, link.mayOverlap() ? longestStall : Double.POSITIVE_INFINITY);
+      }
     }
+    LinkPlan usual = takesTurns ? usualPlan(crowd) : null;
+    if (usual == null) {
+      return 1;
+    }
+    workers.stream()
+        .map(TimedWorker::link)
+        .filter(Link::follows)
+        .forEach(link -> link.follow(usual));
+    return shareOf(crowd, Link::takesTurns) >= COSTLY_SHARE ? usual.level().fragments() : 1;
+  }
+
+  /**
+   * The steps of a {@link Link#bulk} that the shortest cycle hides, if the run has enough of them.
+   */
+  private static double ofShortestCycle(double runSteps) {
+    return Math.min(FILL * SHORTEST_CYCLE, runSteps / FEWEST_BULKS);
+  }
+
+  /**
+   * From random weights, the first steps gain little from further samples, and lose much by late
+   * ones, so they do not count towards the limit.
+   */
+  @Override
+  public Map<TimedWorker, Wait> tooSlow(
+      List<? extends TimedWorker> workers, RoundPlan run, double now) {
+    double step = run.fastestStep();
+    TimedWorker fastest =
+        workers.stream().filter(w -> w.speed() > 0).max(PlannedRoster.BY_MERIT).orElse(null);
+    if (!mayTakeTurns || fastest == null) {
+      return Map.of();
+    }
+    double afterStart = Math.min(run.runSteps(), 2 * (run.runSteps() - EARLY_STEPS));
+    double ofRun = step * Math.max(ofShortestCycle(run.runSteps()), afterStart / FEWEST_BULKS);
+    // The fastest worker never waits, so any line that is about as good as its own will do.
+    double least = Math.max(LEAST_LATE, CHANCE * CHANCE * fastest.link().bulk(step));
+    Map<TimedWorker, Wait> waits = new HashMap<>();
+    for (TimedWorker worker : workers) {
+      double bulk = worker.link().bulk(step);
+      double limit = Math.max(least, ofRun / PlannedRoster.marginOf(worker));
+      if (bulk > limit) {
+        waits.put(
+            worker,
+            Wait.slowLine(now, bulk / step, limit / step, run.runSteps() > 2 * EARLY_STEPS));
+      }
+    }
+    return waits;
+  }
+
+  /** The share of the crowd's speed that the workers with such links have. */
+  private static double shareOf(List<? extends TimedWorker> crowd, Predicate<Link> which) {
+    return crowd.stream().filter(w -> which.test(w.link())).mapToDouble(TimedWorker::speed).sum()
+        / crowd.stream().mapToDouble(TimedWorker::speed).sum();
+  }
+
+  /**
+   * The median plan of the links that need fragments, or else of those that follow them. It is null
+   * if no worker can send any.
+   */
+  private static @Nullable LinkPlan usualPlan(List<? extends TimedWorker> crowd) {
+    List<Link> links = crowd.stream().map(TimedWorker::link).filter(Link::takesTurns).toList();
+    boolean allFollow = links.stream().allMatch(Link::follows);
+    List<LinkPlan> plans =
+        links.stream()
+            .filter(link -> allFollow || !link.follows())
+            .map(link -> Objects.requireNonNull(link.plan()))
+            .sorted(Comparator.comparingDouble(plan -> plan.level().perParameter()))
+            .toList();
+    return plans.isEmpty() ? null : plans.get((plans.size() - 1) / 2);
   }
 }

@@ -95,8 +95,18 @@ final class PlannedRoster extends Roster {
     double share =
         choosesWork && leastShare < 1 ? shareOfFastest(paces(placed, 1, now), batches) : 1;
     long smaller = (long) (batches / share);
-    links.replan(workers, RoundPlan.free(paces(placed, share, now), smaller));
-    plan = length.plan(paces(placed, share, now), smaller, plan).withShare(share);
+    int fragments = links.replan(workers, RoundPlan.free(paces(placed, share, now), smaller));
+    // The run's length counts all workers, or it would grow with each that waits, and call it back.
+    RoundPlan ofAll =
+        RoundPlan.free(placed.stream().map(w -> pace(w).withBatch(share)).toList(), smaller);
+    links
+        .tooSlow(placed, ofAll, now)
+        .forEach((worker, wait) -> {
+          if (pace(worker).mayWait()) {
+            excluded.put(worker, wait);
+          }
+        });
+    plan = length.plan(paces(placed, share, now), smaller, plan).with(share, fragments);
   }
 
   /** The usable workers for which the run has a place. The others are excluded. */
@@ -232,7 +242,7 @@ final class PlannedRoster extends Roster {
     }
     return link.overlaps() && terms.mayOverlap()
         ? terms.costOfHidden(link.seconds())
-        : link.seconds();
+        : Math.max(link.seconds(), terms.costWhileOthersWait());
   }
 
   @Override
@@ -245,6 +255,7 @@ final class PlannedRoster extends Roster {
   @Override
   public PushFormat format(TimedWorker worker, long turn) {
     LinkPlan link = link(worker);
-    return new PushFormat(worker.link().adapts() && link != null ? link.bits() : 0, turn);
+    boolean listens = worker.link().adapts() || worker.link().follows();
+    return new PushFormat(listens && link != null ? link.level() : null, turn);
   }
 }

@@ -1,11 +1,10 @@
 package org.estafette.algorithm.scheduler;
 
 import static org.estafette.algorithm.scheduler.Constants.CHANCE;
+import static org.estafette.algorithm.scheduler.Constants.FEWEST_EXCHANGES;
 import static org.estafette.algorithm.scheduler.Constants.FEWEST_ROUNDS;
 import static org.estafette.algorithm.scheduler.Constants.FRESH_STEPS;
-import static org.estafette.algorithm.scheduler.Constants.MOST_EXCHANGE_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
-import static org.estafette.algorithm.scheduler.Constants.USUAL_RUN;
 
 import java.util.List;
 
@@ -20,6 +19,8 @@ import java.util.List;
  * @param workers of the run, including those that wait
  * @param share of a batch that the fastest worker takes in a step
  * @param longestExchange a worker whose exchange takes more seconds than this waits; 0 for no limit
+ * @param fragments that take turns in the pushes of most workers, if the run takes {@link
+ *     LongRounds}; otherwise 1
  */
 public record RoundPlan(
     Timing timing,
@@ -30,11 +31,13 @@ public record RoundPlan(
     double runSteps,
     int workers,
     double share,
-    double longestExchange) {
+    double longestExchange,
+    int fragments) {
 
   /** The plan of a run that knows no worker, or lets all of them train as they please. */
   public static final RoundPlan NONE =
-      new RoundPlan(Timing.FREE, 0, 0, Double.NaN, Double.POSITIVE_INFINITY, Double.NaN, 0, 1, 0);
+      new RoundPlan(
+          Timing.FREE, 0, 0, Double.NaN, Double.POSITIVE_INFINITY, Double.NaN, 0, 1, 0, 1);
 
   /** Keeps rounding errors from deciding who waits. */
   static final double TIE = 1 + 1e-6;
@@ -60,7 +63,8 @@ public record RoundPlan(
         runSteps,
         paces.size(),
         1,
-        longestExchange(paces, fastest, runSteps));
+        longestExchange(paces, fastest, runSteps),
+        1);
   }
 
   /** The fastest worker never waits, so any link that is about as good as its own will do. */
@@ -71,8 +75,7 @@ public record RoundPlan(
             .mapToDouble(Pace::link)
             .min()
             .orElse(Double.NaN);
-    double ofRun =
-        Math.max(FRESH_STEPS * fastestStep, MOST_EXCHANGE_STEPS * scale(fastestStep, runSteps));
+    double ofRun = fastestStep * Math.max(FRESH_STEPS, runSteps / FEWEST_EXCHANGES);
     double most = Math.max(CHANCE * CHANCE * own, ofRun);
     return most > 0 ? most : 0;
   }
@@ -85,17 +88,37 @@ public record RoundPlan(
   RoundPlan withRound(Timing other, int ofFastest, double length, double tolerated) {
     double most = other == Timing.SYNCHRONOUS ? Math.max(length, tolerated) : limit;
     return new RoundPlan(
-        other, ofFastest, length, fastestStep, most, runSteps, workers, share, longestExchange);
+        other,
+        ofFastest,
+        length,
+        fastestStep,
+        most,
+        runSteps,
+        workers,
+        share,
+        longestExchange,
+        fragments);
   }
 
   /** This plan with a limit that does not depend on the length of the run. */
   public RoundPlan withFixedLimit(double most) {
-    return new RoundPlan(timing, steps, seconds, fastestStep, most, Double.NaN, workers, share, 0);
+    return new RoundPlan(
+        timing, steps, seconds, fastestStep, most, Double.NaN, workers, share, 0, fragments);
   }
 
-  RoundPlan withShare(double other) {
+  /** This plan with the share of a batch and the fragments that the roster has chosen. */
+  RoundPlan with(double ofBatch, int inTurn) {
     return new RoundPlan(
-        timing, steps, seconds, fastestStep, limit, runSteps, workers, other, longestExchange);
+        timing,
+        steps,
+        seconds,
+        fastestStep,
+        limit,
+        runSteps,
+        workers,
+        ofBatch,
+        longestExchange,
+        inTurn);
   }
 
   /** Whether workers share a round. */
@@ -119,18 +142,6 @@ public record RoundPlan(
   /** Whether the worker's exchanges take so long that its updates would come too late. */
   boolean isTooFar(Pace pace) {
     return longestExchange > 0 && pace.link() > longestExchange;
-  }
-
-  /**
-   * The seconds of a limit that was measured as so many steps in a usual run. Such limits grow with
-   * the root of a run's length, as its critical batch does.
-   */
-  double scaled(double usualSteps) {
-    return usualSteps * scale(fastestStep, runSteps);
-  }
-
-  private static double scale(double step, double runSteps) {
-    return step * Math.sqrt(runSteps / USUAL_RUN);
   }
 
   /** A worker with rounds of its own makes them long enough for its link. */

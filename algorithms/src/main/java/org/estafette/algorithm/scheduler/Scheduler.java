@@ -21,7 +21,8 @@ public record Scheduler(Roster roster, Weighting weighting) {
       BatchSize batch,
       OptimizerLimits optimizer,
       double longestStall) {
-    Links links = new OwnLinks(longestStall);
+    Links links =
+        new OwnLinks(longestStall, optimizer.longRounds() && Double.isFinite(longestStall));
     return of(new PlannedRoster(timing, schedule, batch, links, Integer.MAX_VALUE), optimizer);
   }
 

@@ -18,7 +18,9 @@ final class SharedLink implements Links {
   }
 
   @Override
-  public void replan(Collection<? extends TimedWorker> workers, RoundPlan run) {}
+  public int replan(Collection<? extends TimedWorker> workers, RoundPlan run) {
+    return 1;
+  }
 
   @Override
   public void exchanged(double seconds) {

@@ -3,12 +3,10 @@ package org.estafette.algorithm.scheduler;
 /**
  * How long an exchange of compressed updates has taken.
  *
- * @param bits of each parameter; 32 if they were not compressed, and below 1 for a fragment
+ * @param bits of each parameter; 32 if they were not compressed. A fragment counts with its share
+ *     of the model
  */
 public record Transfer(double bits, double seconds) {
-
-  /** One bit for each element of a quarter of the model. */
-  public static final double FEWEST_BITS = 0.25;
 
   /** Whether the numbers can be true; nobody vouches for those of a guest. */
   boolean isPlausible() {

@@ -11,9 +11,10 @@ import java.util.function.Supplier;
  * here.
  *
  * @param at when the worker was last found too slow
+ * @param tries whether the worker gets a trial round now and then
  * @param text writes the reason, which few decisions are asked for
  */
-public record Wait(double at, Supplier<String> text) {
+public record Wait(double at, boolean tries, Supplier<String> text) {
   private static final String PROCESSOR = "a GPU or more free cores";
   private static final String LINK = "a faster link";
 
@@ -24,7 +25,7 @@ public record Wait(double at, Supplier<String> text) {
 
   /** A wait without a reason, such as one that was saved or is about to end. */
   public static Wait since(double at) {
-    return new Wait(at, () -> "");
+    return new Wait(at, true, () -> "");
   }
 
   /**
@@ -65,6 +66,20 @@ public record Wait(double at, Supplier<String> text) {
             : PROCESSOR);
   }
 
+  /** Its line needs so many steps for a model in two bits, and the run allows only so many. */
+  static Wait slowLine(double at, double steps, double most, boolean tries) {
+    Wait wait =
+        of(
+            at,
+            "an exchange of the whole model over its line would take as long as %.1f steps of the"
+                + " fastest worker even in 2 bits (expected at most %.1f in a run of this length),"
+                + " so its updates would come too late to help; a faster line, fewer trained"
+                + " parameters or a longer run would help",
+            steps,
+            most);
+    return new Wait(at, tries, wait.text());
+  }
+
   /** Its round has been out for so many seconds, in which the fastest takes so many steps. */
   static Wait overdue(double at, double seconds, double steps) {
     return seconds < 1
@@ -95,6 +110,6 @@ public record Wait(double at, Supplier<String> text) {
   }
 
   private static Wait of(double at, String format, Object... values) {
-    return new Wait(at, () -> String.format(Locale.ROOT, format, values));
+    return new Wait(at, true, () -> String.format(Locale.ROOT, format, values));
   }
 }

@@ -62,9 +62,9 @@ public interface Weighting {
     return passesOverWorkers() && worker.distrusted();
   }
 
-  /** The outer momentum for which the weights leave room; null for none. */
-  default @Nullable LongRoundMomentum momentum() {
-    return null;
+  /** The outer momentum for which the latest weights have left room. */
+  default LongRounds longRounds() {
+    return LongRounds.NONE;
   }
 
   /**
@@ -72,7 +72,7 @@ public interface Weighting {
    *
    * @param claims three numbers of each worker's {@link InFlight}
    */
-  record State(Agreement.State agreement, LongRoundMomentum.Turn turn, List<List<Double>> claims) {}
+  record State(Agreement.State agreement, List<List<Double>> claims) {}
 
   /** Null if nothing needs to be saved. */
   default @Nullable State state(ScheduledWorkers workers) {

@@ -25,20 +25,21 @@ import org.jspecify.annotations.Nullable;
  *   <li>The {@link Agreement} scales all relative weights in flight, so that together they move the
  *       model no farther than one update would.
  *   <li>The {@linkplain #outerRate outer rate} is below 1 if the crowd's batch is too small for the
- *       learning rate.
+ *       learning rate. It also leaves room for the momentum of {@link LongRounds}.
  * </ol>
  */
 public final class Weights implements Weighting {
   private final Roster roster;
   private final Agreement agreement;
-  private final LongRoundMomentum momentum = new LongRoundMomentum();
-
   private final double peakRate;
+  private final boolean mayBeLong;
+  private LongRounds longRounds = LongRounds.NONE;
   private @Nullable Sketcher sketcher;
 
   Weights(OptimizerLimits optimizer, Roster roster) {
     this.roster = roster;
     this.peakRate = optimizer.peakRate();
+    this.mayBeLong = optimizer.longRounds();
     this.agreement = new Agreement(optimizer.mostWeight());
   }
 
@@ -131,10 +132,17 @@ public final class Weights implements Weighting {
       flight.set(1, Math.max(1, count), Math.max(1, count));
     }
     agreement.add(push.header().sender().slot(), sketch(push), flight.own(), count);
-    // Overlapped updates and fragments are late already, and momentum would make them overshoot.
-    LinkPlan link = sender.link().plan();
-    boolean late = push.report().headStart() > 0 || (link != null && link.bits() < 1);
-    momentum.pushed(late ? 0 : push.report().steps(), flight.own() / flight.sum());
+    int longest = 1;
+    boolean late = false;
+    for (ScheduledWorker worker : workers.all()) {
+      if (worker.active()) {
+        longest = Math.max(longest, worker.round().steps());
+        late |= worker.round().overlaps();
+      }
+    }
+    // A worker that is alone trains as it would without us.
+    longRounds =
+        mayBeLong && count > 1 ? LongRounds.of(roster.plan(), longest, late) : LongRounds.NONE;
   }
 
   private byte[] sketch(PseudoGradient push) {
@@ -174,7 +182,7 @@ public final class Weights implements Weighting {
     return Math.max(
             agreement.weight(flight.own(), flight.sum(), flight.squares()),
             majority(sender, workers))
-        * outerRate(squares * tokensOfStep, longest, plan);
+        * outerRate(squares * tokensOfStep, longest * plan.fragments(), plan);
   }
 
   /**
@@ -209,7 +217,8 @@ public final class Weights implements Weighting {
       tokens += part.tokens();
       batches += work.batches();
     }
-    double rate = outerRate(squares * tokens / batches, most, roster.plan());
+    double rate =
+        outerRate(squares * tokens / batches, most * roster.plan().fragments(), roster.plan());
     for (int j = 0; j < weights.length; j++) {
       weights[j] = rate * agreement.weight(weights[j], sum, squares);
     }
@@ -222,7 +231,7 @@ public final class Weights implements Weighting {
    * run trains as it would without us.
    *
    * @param stepTokens of all workers during a step of the fastest, each weighed as its update is
-   * @param steps of the fastest worker in a round
+   * @param steps of the fastest worker between two exchanges of a parameter
    */
   private double outerRate(double stepTokens, int steps, RoundPlan plan) {
     if (plan.workers() <= 1) {
@@ -233,7 +242,7 @@ public final class Weights implements Weighting {
     double byLength = ofNoise / Math.hypot(1, ofNoise);
     // The steps of a long round have already undone part of each other's noise.
     double rate = Math.min(byLength, Math.sqrt(stepTokens * Math.sqrt(steps) / USUAL_STEP_TOKENS));
-    return momentum.rate() * (rate > 0 ? Math.max(rate, LEAST_OUTER_RATE) : 1);
+    return longRounds.rate() * (rate > 0 ? Math.max(rate, LEAST_OUTER_RATE) : 1);
   }
 
   @Override
@@ -247,8 +256,8 @@ public final class Weights implements Weighting {
   }
 
   @Override
-  public LongRoundMomentum momentum() {
-    return momentum;
+  public LongRounds longRounds() {
+    return longRounds;
   }
 
   /** The agreement that has been measured, from 1/64 to 1. */
@@ -263,13 +272,13 @@ public final class Weights implements Weighting {
             .map(ScheduledWorker::inFlight)
             .map(flight -> List.of(flight.own(), flight.sum(), flight.squares()))
             .toList();
-    return new State(agreement.state(), momentum.state(), flights);
+    return new State(agreement.state(), flights);
   }
 
   @Override
   public void restore(State saved, ScheduledWorkers workers) {
     agreement.restore(saved.agreement());
-    momentum.restore(saved.turn());
+
     int next = 0;
     for (ScheduledWorker worker : workers.all()) {
       List<Double> flight = saved.claims().get(next++);

@@ -7,11 +7,12 @@
  *   <li><b>What a worker costs.</b> {@link StepTimes} estimates its step on a batch of any size,
  *       and {@link LinkTimes} its exchange, with the part that processors take. Together they are
  *       its {@link Pace}.
- *   <li><b>Its bits.</b> A {@link Link} takes the most bits whose time on the line is short for a
- *       run of this length, and overlaps an exchange of more than a quarter of a step. A server's
- *       workers have {@link OwnLinks}; peers send whole models over one {@link SharedLink}. Until
- *       its link is measured, a server's worker picks a codec itself, and offers the initial
- *       parameters to spare the link a whole model.
+ *   <li><b>Its bits.</b> A {@link Link} takes the most bits whose time on the line is short, and
+ *       overlaps an exchange of more than a quarter of a step. If that still costs much, a run from
+ *       random weights takes {@link LongRounds}, in which all workers send fragments in turn. A
+ *       server's workers have {@link OwnLinks}; peers send whole models over one {@link
+ *       SharedLink}. Until its link is measured, a server's worker picks a codec itself, and offers
+ *       the initial parameters to spare the link a whole model.
  *   <li><b>The round.</b> {@link RoundLength} tries a few lengths, and takes the one in which the
  *       run learns fastest: one step if the others can cut their batches to fit, and more if they
  *       cannot, or if exchanges or {@linkplain CopyCost copies} are slow. If no batch was chosen, a
@@ -31,7 +32,7 @@
  *       then satisfy ρ·(Σw)² + (1 − ρ)·Σw² ≤ 1, so together they move the model no farther than one
  *       would. If the learning rate grows with the crowd, as in an asynchronous fine-tune, ρ counts
  *       as 1. An outer rate below 1 averages out the noise of small batches, and a server adds
- *       {@link LongRoundMomentum} to long rounds that neither overlap nor send fragments.
+ *       momentum to long rounds.
  * </ol>
  *
  * <h2>What the callers add</h2>

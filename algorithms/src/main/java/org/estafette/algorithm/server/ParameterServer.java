@@ -25,7 +25,6 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
-import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.mailbox.Mailbox;
 import org.estafette.algorithm.mailbox.SynchronousRound;
@@ -34,7 +33,6 @@ import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.robust.Mean;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.scheduler.LinkPlan;
-import org.estafette.algorithm.scheduler.LongRoundMomentum;
 import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.Activity.Voided;
@@ -553,12 +551,10 @@ public final class ParameterServer implements Server {
   @Override
   public ServerState exactState() {
     ServerState state = state();
-    LongRoundMomentum momentum = scheduled.weighting().momentum();
-    if (momentum == null) {
-      return state;
-    }
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>(state.vectors());
-    momentum.addTo(vectors);
+    if (model instanceof WholeModel whole) {
+      whole.momentum.addTo(vectors);
+    }
     return state.with(vectors);
   }
 
@@ -615,7 +611,8 @@ public final class ParameterServer implements Server {
     Map<PeerId, Transfer> times = new TreeMap<>();
     for (KnownWorker w : workers.all()) {
       LinkPlan link = workers.roster.link(w);
-      if (w.live() && link != null) {
+      // The plan of a worker that follows the others says nothing about its own link.
+      if (w.live() && link != null && !w.link().follows()) {
         times.put(w.id(), w.timings.codec.exchange(link));
       }
     }
@@ -628,10 +625,7 @@ public final class ParameterServer implements Server {
     sender.timings.pushed(report, sender.round().share(), at);
     if (sender.training() || sender.activity() == Voided.OVERTAKEN) {
       sender.timings.measureLink(
-          sender.round(),
-          report,
-          EncodedVector.encoding(push.delta()),
-          push.outline() == null ? null : model.outlined());
+          sender.round(), report, push.delta(), push.outline() == null ? null : model.outlined());
     }
   }
 

@@ -137,7 +137,14 @@ record Policies(
     boolean averages = plan.rate() instanceof ScaledRate && timing != Timing.SYNCHRONOUS;
     // The rate and the momentum of a rule are meant for the mean, and would overshoot with more.
     averages |= outer != null && !RuleTraits.of(outer).plain();
-    OptimizerLimits optimizer = new OptimizerLimits(peakRate, averages ? 1 : MOST_WEIGHT);
+    // Fine-tunes, whose rate is scaled, and rewards lose by long rounds.
+    boolean longRounds =
+        outer != null
+            && RuleTraits.of(outer).plain()
+            && !(plan.rate() instanceof ScaledRate)
+            && !hasRewards(plan);
+    OptimizerLimits optimizer =
+        new OptimizerLimits(peakRate, averages ? 1 : MOST_WEIGHT, longRounds);
     return Scheduler.ofServer(
         timing, plan.localSteps(), plan.batch(), optimizer, plan.overlapAbove());
   }

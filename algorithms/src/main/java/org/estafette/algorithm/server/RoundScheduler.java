@@ -303,7 +303,8 @@ final class RoundScheduler {
     OptionalLong turn = worker.timings.codec.turn();
     PushFormat format = turn.isPresent() ? roster.format(worker, turn.getAsLong()) : null;
     return worker.heldBack.wantsWhole()
-        ? Objects.requireNonNullElse(format, new PushFormat(0, worker.roundNumber())).wholeIf(true)
+        ? Objects.requireNonNullElse(format, new PushFormat(null, worker.roundNumber()))
+            .wholeIf(true)
         : format;
   }
 

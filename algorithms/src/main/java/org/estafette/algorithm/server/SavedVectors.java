@@ -4,7 +4,6 @@ import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
-import org.estafette.algorithm.scheduler.LongRoundMomentum;
 import org.estafette.algorithm.server.parameters.ParameterSnapshots;
 import org.estafette.memory.FlatVector;
 
@@ -30,7 +29,7 @@ final class SavedVectors {
     Set<String> names = new LinkedHashSet<>(saved.vectors().keySet());
     names.removeIf(name ->
         ParameterSnapshots.isKept(name)
-            || LongRoundMomentum.owns(name)
+            || FragmentMomentum.owns(name)
             || MailboxVectors.owns(name));
     if (!names.equals(present.keySet())) {
       throw new IllegalArgumentException(

@@ -43,6 +43,19 @@ public final class ServerSchedule {
         .ifPresent(known -> known.link().times.computes(seconds));
   }
 
+  /** Whether a worker compresses only because the run takes long rounds. */
+  public static boolean follows(Server server, PeerId worker) {
+    return inner(server)
+        .map(own -> own.workers.find(worker))
+        .map(known -> known.link().follows())
+        .orElse(false);
+  }
+
+  /** The fragments that take turns if the run takes long rounds; otherwise 1. */
+  public static int fragments(Server server) {
+    return inner(server).map(own -> own.workers.roster.plan().fragments()).orElse(1);
+  }
+
   /** Has a simulated server plan for the copies of a model with so many parameters. */
   public static void standsFor(Server server, long parameters) {
     inner(server).ifPresent(own -> own.scheduler.standsFor(parameters));

@@ -67,6 +67,9 @@ final class SlowWorkers {
 
   /** Whether the worker gets no round now. One slow round may be a cold start or a pause. */
   boolean waits(KnownWorker worker, double now) {
+    if (worker.participation.aside() && !worker.rating.wait.tries()) {
+      return true;
+    }
     if (!worker.participation.aside() || !(worker.rating.tried || worker.roundNumber() == 0)) {
       return false;
     }

@@ -1,14 +1,16 @@
 package org.estafette.algorithm.server;
 
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.scheduler.Link;
+import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.LinkTimes;
 import org.estafette.algorithm.scheduler.Roster;
 import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.StepTimes;
 import org.estafette.algorithm.scheduler.Work;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * them when the worker's push arrives. All times are in seconds.
  */
 final class Timings {
-  /** One bit for each parameter is at most as long as this many pushes of parts. */
-  private static final int PARTS_IN_A_BIT = 4;
 
   /** A push is half of an exchange through the server, and decides the length of a direct one. */
   private static final double SHARE_OF_PUSH = 0.75;
@@ -91,18 +91,14 @@ final class Timings {
    *
    * @param outlined null unless the push is in a direct exchange
    */
-  void measureLink(
-      Round round,
-      RoundReport report,
-      @Nullable Encoding encoding,
-      @Nullable OutlinedPushes outlined) {
+  void measureLink(Round round, RoundReport report, Lease push, @Nullable OutlinedPushes outlined) {
     double exchange =
         Math.max(0, round.prefetched() ? hiddenExchange(report) : cycle() - report.seconds());
     if (outlined != null) {
-      codec.pushed(encoding, Double.NaN);
+      codec.pushed(push, Double.NaN);
       codec.exchanged(outlined.exchange());
     } else {
-      codec.pushed(encoding, exchange);
+      codec.pushed(push, exchange);
     }
     if (!warmingUp) {
       link.times.measured(round, cycle(), report.seconds(), exchange);
@@ -151,7 +147,11 @@ final class Timings {
 
   /** The extra seconds of a push of every parameter, for a worker that otherwise sends parts. */
   double forWholePush() {
-    return (Math.min(worker.heldBack.parts(), PARTS_IN_A_BIT) - 1) * exchange() * SHARE_OF_PUSH;
+    LinkPlan plan = link.plan();
+    Level level =
+        link.adapts() && plan != null && plan.level().isLong() ? plan.level() : Level.QUARTER_BIT;
+    double pushes = Math.clamp(1 / level.perParameter(), 1, worker.heldBack.parts());
+    return (pushes - 1) * exchange() * SHARE_OF_PUSH;
   }
 
   double sentAt() {

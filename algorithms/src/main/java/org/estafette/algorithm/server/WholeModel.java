@@ -19,7 +19,7 @@ import org.estafette.algorithm.outer.RuleTraits;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.Mean;
 import org.estafette.algorithm.robust.RobustBuffer;
-import org.estafette.algorithm.scheduler.LongRoundMomentum;
+import org.estafette.algorithm.scheduler.LongRounds;
 import org.estafette.algorithm.server.parameters.CoverageParts;
 import org.estafette.algorithm.server.parameters.GlobalParameters;
 import org.estafette.algorithm.server.parameters.ParameterSnapshots;
@@ -44,7 +44,7 @@ final class WholeModel implements SharedModel {
   private final Aggregation aggregation;
   private final ParameterSnapshots snapshots;
   private final CoverageParts parts;
-  private final @Nullable LongRoundMomentum momentum;
+  final FragmentMomentum momentum = new FragmentMomentum();
 
   /** Weights by agreement are a mean already, so they make up for a rule that divides again. */
   private final int divisor;
@@ -66,7 +66,7 @@ final class WholeModel implements SharedModel {
     this.parameters = new GlobalParameters(parameters);
     this.outer = outer;
     RuleTraits rule = RuleTraits.of(outer);
-    this.momentum = rule.plain() ? scheduled.weighting().momentum() : null;
+
     this.divisor = plan.byAgreement() ? rule.divisor() : 1;
     this.aggregation = aggregation;
     this.parts = new CoverageParts(parameters.length());
@@ -175,6 +175,7 @@ final class WholeModel implements SharedModel {
       Workers workers,
       Effects effects,
       IntConsumer applied) {
+    renewMomentum(pushes, effects);
     if (outlined == null || pushes.stream().allMatch(push -> push.outline() == null)) {
       applyValues(pushes, weights, effects);
     } else {
@@ -186,10 +187,12 @@ final class WholeModel implements SharedModel {
         }
       }
     }
-    if (momentum != null) {
-      momentum.afterPushes(() -> parameters.forWriting(effects));
-    }
     IntStream.range(0, pushes.size()).forEach(applied);
+  }
+
+  private void renewMomentum(List<PseudoGradient> pushes, Effects effects) {
+    LongRounds rounds = scheduled.weighting().longRounds();
+    pushes.forEach(push -> momentum.before(push, rounds, () -> parameters.forWriting(effects)));
   }
 
   private void applyValues(List<PseudoGradient> pushes, double[] weights, Effects effects) {
@@ -286,6 +289,7 @@ final class WholeModel implements SharedModel {
     double[] weights = round.of(pushes);
     double[] clipped = round.clipping(pushes);
     Arrays.setAll(weights, j -> weights[j] * clipped[j]);
+    renewMomentum(pushes, effects);
     if (areWhole(pushes)) {
       if (aggregation instanceof Mean && anyPacked(pushes)) {
         weightedSum((Float32Vector) sum(), pushes, weights);
@@ -296,9 +300,7 @@ final class WholeModel implements SharedModel {
     } else {
       stepParts(pushes, round, clipped, effects);
     }
-    if (momentum != null) {
-      momentum.endTurn(() -> parameters.forWriting(effects));
-    }
+
     return weights;
   }
 
@@ -349,9 +351,7 @@ final class WholeModel implements SharedModel {
             (name, here) -> here.copyFrom(Objects.requireNonNull(saved.vectors().get(name), name)));
     outer.restoreCounter(saved.counter());
     snapshots.restore(saved.vectors());
-    if (momentum != null) {
-      momentum.restore(saved.vectors());
-    }
+    momentum.restore(saved.vectors());
   }
 
   @Override

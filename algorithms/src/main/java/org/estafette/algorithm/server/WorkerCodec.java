@@ -1,14 +1,17 @@
 package org.estafette.algorithm.server;
 
-import static org.estafette.algorithm.scheduler.Constants.ROUNDS_BETWEEN_JUMPS;
+import static org.estafette.algorithm.scheduler.Constants.CYCLES_BETWEEN_JUMPS;
 
+import java.util.Objects;
 import java.util.OptionalLong;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.codec.AutoProvider;
-import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkPlan;
 import org.estafette.algorithm.scheduler.Transfer;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,8 @@ public final class WorkerCodec {
 
   /** Those with which a server that encodes sends all that a worker has missed. */
   private static final int BITS_OF_LONG_GAP = 4;
+
+  private static final int NEVER_JUMPED = CYCLES_BETWEEN_JUMPS * Level.MOST_FRAGMENTS;
 
   /** What a simulation saves. */
   public record State(
@@ -54,7 +59,7 @@ public final class WorkerCodec {
   private boolean waited;
 
   private long turn;
-  private int sinceJump = ROUNDS_BETWEEN_JUMPS;
+  private int sinceJump = NEVER_JUMPED;
 
   WorkerCodec(Link link) {
     this.link = link;
@@ -63,6 +68,7 @@ public final class WorkerCodec {
   void pulled(Pull pull) {
     Pull.Offer offer = pull.offer();
     adapts = offer != null && offer.adapts();
+    link.allowFollowing(adapts && offer != null && offer.follows());
     link.allowOverlap(offer == null || offer.mayOverlap());
     if (!waited) { // A worker that waits asks again after each timeout.
       pushBits = Double.NaN;
@@ -83,21 +89,20 @@ public final class WorkerCodec {
   /**
    * Takes in a push.
    *
-   * @param encoding null if it was not encoded
    * @param seconds in which the latest answer and one push have travelled; NaN if unknown
    */
-  void pushed(@Nullable Encoding encoding, double seconds) {
+  void pushed(Lease push, double seconds) {
     link.direct(false);
+    Level level = AutoProvider.levelOf(push);
+    compresses = EncodedVector.encoding(push) != null;
     // A codec that never changes needs no true size.
-    double bits = adapts && encoding != null ? AutoProvider.bitsOf(encoding) : Float.SIZE;
-    compresses = encoding != null;
+    double bits = adapts && level != null ? level.perParameter() : Float.SIZE;
     if (link.adapts() != bits < Float.SIZE) {
       link.restart(bits < Float.SIZE);
     }
-    if (waited && encoding != null) {
+    if (waited && compresses) {
       // Only such trials can show that the link of a worker that waits has become faster.
-      double known = AutoProvider.bitsOf(encoding);
-      double sent = Double.isNaN(known) ? Transfer.FEWEST_BITS : known;
+      double sent = Objects.requireNonNullElse(level, Level.QUARTER_BIT).perParameter();
       link.record(new Transfer(bits, seconds * 2 * sent / (sent + wholeBits)));
     } else if (bits == answerBits) {
       link.record(new Transfer(bits, seconds));
@@ -127,21 +132,26 @@ public final class WorkerCodec {
    */
   void begins(OptionalLong common) {
     turn++;
-    sinceJump = Math.min(sinceJump + 1, ROUNDS_BETWEEN_JUMPS);
-    if (sinceJump == ROUNDS_BETWEEN_JUMPS && common.orElse(turn) != turn) {
+    LinkPlan plan = link.plan();
+    int pause =
+        CYCLES_BETWEEN_JUMPS
+            * Math.max(Level.QUARTER_BIT.fragments(), plan == null ? 1 : plan.level().fragments());
+    sinceJump = Math.min(sinceJump + 1, NEVER_JUMPED);
+    if (sinceJump >= pause && common.orElse(turn) != turn) {
       turn = common.getAsLong();
       sinceJump = 0;
     }
   }
 
-  /** That of the current round; empty unless the worker is known to compress. */
+  /** That of the current round; empty unless the worker compresses, or is asked to. */
   OptionalLong turn() {
-    return compresses ? OptionalLong.of(turn) : OptionalLong.empty();
+    return compresses || link.follows() ? OptionalLong.of(turn) : OptionalLong.empty();
   }
 
   /** The planned exchange, with its true bits as far as they are known. */
   Transfer exchange(LinkPlan plan) {
-    return new Transfer(compresses && !link.adapts() ? Double.NaN : plan.bits(), plan.seconds());
+    return new Transfer(
+        compresses && !link.adapts() ? Double.NaN : plan.level().perParameter(), plan.seconds());
   }
 
   State state() {

@@ -38,7 +38,7 @@ final class PeerMembershipTest implements PeerMembership.Workers {
               Scheduler.ofPeers(
                   new LocalSteps.ByCost(1, 0.3),
                   BatchSize.INDIVISIBLE,
-                  new OptimizerLimits(Double.NaN, MOST_WEIGHT),
+                  new OptimizerLimits(Double.NaN, MOST_WEIGHT, false),
                   Integer.MAX_VALUE),
               true,
               new PeerPaces.Limits(_ -> 8, MOST_WEIGHT, () -> 10_000, false)),

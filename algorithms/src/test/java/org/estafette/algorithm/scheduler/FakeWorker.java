@@ -3,14 +3,14 @@ package org.estafette.algorithm.scheduler;
 import org.jspecify.annotations.Nullable;
 
 /** A worker that has shown the time of its step, and can divide a batch into eight parts. */
-final class FakeWorker implements TimedWorker {
+public final class FakeWorker implements TimedWorker {
   private final StepTimes steps = new StepTimes();
   private final Link link = new Link(new LinkTimes());
   @Nullable Wait wait;
   @Nullable Round out;
   boolean suspect;
 
-  FakeWorker(double step) {
+  public FakeWorker(double step) {
     steps.set(step);
   }
 

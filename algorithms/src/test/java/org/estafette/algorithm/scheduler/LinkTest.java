@@ -20,7 +20,7 @@ final class LinkTest {
               Timing.SYNCHRONOUS,
               new LocalSteps.ByCost(1, 0.3),
               BatchSize.INDIVISIBLE,
-              new OptimizerLimits(1, 8),
+              new OptimizerLimits(1, 8, false),
               0.25)
           .roster();
 
@@ -36,7 +36,7 @@ final class LinkTest {
     for (int round = 0; round < rounds; round++) {
       worker.link().record(new Transfer(bits, latency + cost * bits / Float.SIZE));
       roster.replan(workers, workers.size() * steps, 0);
-      bits = Objects.requireNonNull(roster.link(worker)).bits();
+      bits = Objects.requireNonNull(roster.link(worker)).level().perParameter();
     }
     return Objects.requireNonNull(roster.link(worker));
   }
@@ -45,17 +45,17 @@ final class LinkTest {
   @CsvSource({
     "0.01, 8, false, 1",
     "0.5, 8, false, 1",
-    "3, 8, true, 1",
-    "10, 4, true, 2",
-    "20, 2, true, 2",
-    "64, 1, true, 2",
+    "2, 8, true, 1",
+    "5, 4, true, 1",
+    "10, 2, true, 1",
+    "44, 1, true, 2",
     "240, 0.25, true, 2",
     "1500, 0.25, true, 12"
   })
   void aSlowerLinkShouldGetFewerBitsAndRoundsThatHideIt(
       double cost, double expected, boolean overlaps, int round) {
     LinkPlan plan = after(6, cost, 0);
-    assertThat(plan.bits()).isEqualTo(expected);
+    assertThat(plan.level().perParameter()).isEqualTo(expected);
     assertThat(plan.overlaps()).isEqualTo(overlaps);
     assertThat(roster.plan().steps()).isEqualTo(round);
   }
@@ -63,29 +63,23 @@ final class LinkTest {
   @Test
   void latencyAloneShouldCauseOverlapButNotFewerBits() {
     LinkPlan plan = after(6, 0.01, 1);
-    assertThat(plan.bits()).isEqualTo(8);
+    assertThat(plan.level().perParameter()).isEqualTo(8);
     assertThat(plan.overlaps()).isTrue();
   }
 
   @Test
   void aLinkThatChangesShouldBeFollowedInBothDirections() {
-    assertThat(after(20, 0.01, 0.02).bits()).isEqualTo(8);
-    assertThat(after(4, 240, 0.02).bits()).isEqualTo(Transfer.FEWEST_BITS);
+    assertThat(after(20, 0.01, 0.02).level().perParameter()).isEqualTo(8);
+    assertThat(after(4, 240, 0.02).level().perParameter()).isEqualTo(0.25);
     LinkPlan again = after(8, 0.01, 0.02);
-    assertThat(again.bits()).isEqualTo(8);
+    assertThat(again.level().perParameter()).isEqualTo(8);
     assertThat(again.overlaps()).isFalse();
   }
 
   @Test
   void oneSlowExchangeShouldChangeNothing() {
     after(6, 0.01, 0);
-    assertThat(after(1, 240, 0).bits()).isEqualTo(8);
-  }
-
-  @Test
-  void aLongerRunShouldAffordMoreBits() {
-    steps = 100_000;
-    assertThat(after(6, 100, 0).bits()).isEqualTo(4);
+    assertThat(after(1, 240, 0).level().perParameter()).isEqualTo(8);
   }
 
   @Test
@@ -112,18 +106,8 @@ final class LinkTest {
     }
 
     assertThat(large).isLessThanOrEqualTo(5);
-    assertThat(after(12, 0.01, 0).bits()).as("once the line is really faster").isEqualTo(8);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"false, 1", "true, 0.5"})
-  void aLongRunShouldGetLongerExchangesOnlyThroughTheServer(boolean direct, double expected) {
-    Link link = worker.link();
-    link.direct(direct);
-    link.record(new Transfer(1, 7));
-
-    link.replan(new RoundPlan(Timing.FREE, 0, 0, 1, 10, 8000, 4, 1, 0), 0.25);
-
-    assertThat(Objects.requireNonNull(link.plan()).bits()).isEqualTo(expected);
+    assertThat(after(12, 0.01, 0).level().perParameter())
+        .as("once the line is really faster")
+        .isEqualTo(8);
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A run of 1,000 steps of a second, with synchronous rounds at a server or among peers. */
 final class RosterTest {
   private static final LocalSteps SCHEDULE = new LocalSteps.ByCost(1, 0.3);
-  private static final OptimizerLimits OPTIMIZER = new OptimizerLimits(1, 8);
+  private static final OptimizerLimits OPTIMIZER = new OptimizerLimits(1, 8, false);
   private static final BatchSize BATCH = new BatchSize(8, 1);
 
   private final FakeWorker fastest = new FakeWorker(1);

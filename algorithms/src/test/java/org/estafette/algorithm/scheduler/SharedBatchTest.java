@@ -18,7 +18,7 @@ final class SharedBatchTest {
                 Timing.DEADLINE,
                 new LocalSteps.ByCost(1, 0.3),
                 new BatchSize(8, 1, 2),
-                new OptimizerLimits(1, 8),
+                new OptimizerLimits(1, 8, false),
                 0.25)
             .roster();
     roster.replan(

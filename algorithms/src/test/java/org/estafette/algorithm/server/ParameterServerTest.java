@@ -447,7 +447,7 @@ class ParameterServerTest {
   void theFirstUnencodedAnswerShouldNotLengthenRounds() {
     ServerPlan plan = ServerRig.bySpeed(9000, new LocalSteps.ByCost(4, 0.3), GraceWindow.NONE);
     for (boolean encodes : List.of(true, false)) {
-      Pull.Offer offer = encodes ? new Pull.Offer(false, true, false, false, null) : null;
+      Pull.Offer offer = encodes ? new Pull.Offer(false, false, true, false, false, null) : null;
       try (ServerRig rig = new ServerRig(server(plan)).start(0)) {
         rig.give(new Pull(rig.header(0, 1, 1, 0, 0), Double.NaN, false, offer));
         rig.now = 100;

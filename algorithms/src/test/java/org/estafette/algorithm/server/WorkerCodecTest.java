@@ -9,59 +9,73 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.EightBitProvider;
+import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.FourBitProvider;
 import org.estafette.algorithm.codec.FragmentsProvider;
 import org.estafette.algorithm.codec.OneBitProvider;
 import org.estafette.algorithm.codec.TwoBitProvider;
+import org.estafette.algorithm.pace.BatchSize;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.scheduler.FakeWorker;
 import org.estafette.algorithm.scheduler.Link;
 import org.estafette.algorithm.scheduler.LinkPlan;
-import org.estafette.algorithm.scheduler.LinkTimes;
-import org.estafette.algorithm.scheduler.Pace;
-import org.estafette.algorithm.scheduler.RoundPlan;
+import org.estafette.algorithm.scheduler.OptimizerLimits;
+import org.estafette.algorithm.scheduler.Roster;
+import org.estafette.algorithm.scheduler.Scheduler;
+import org.estafette.algorithm.scheduler.Timing;
 import org.junit.jupiter.api.Test;
 
 /** One worker with the codec auto, in a run of 1,000 steps of a second. */
 final class WorkerCodecTest {
-  private static final RoundPlan RUN =
-      RoundPlan.free(
-          List.of(new Pace(1, 0, 1, 0, true, true, Double.POSITIVE_INFINITY, 0, false)), 1000);
-  private static final Map<Double, CodecProvider> CODECS =
+  private static final Map<Integer, CodecProvider> WHOLE =
       Map.of(
-          8.0,
+          8,
           new EightBitProvider(),
-          4.0,
+          4,
           new FourBitProvider(),
-          2.0,
+          2,
           new TwoBitProvider(),
-          1.0,
-          new OneBitProvider(),
-          0.25,
-          new FragmentsProvider());
+          1,
+          new OneBitProvider());
 
-  private final Link link = new Link(new LinkTimes());
+  private final Roster roster =
+      Scheduler.ofServer(
+              Timing.FREE,
+              new LocalSteps.ByCost(1, 0.3),
+              BatchSize.INDIVISIBLE,
+              new OptimizerLimits(1, 8, false),
+              0.6)
+          .roster();
+
+  private final FakeWorker worker = new FakeWorker(1);
+  private final Link link = worker.link();
   private final WorkerCodec codec = new WorkerCodec(link);
-  private double bits = 1;
+  private Level level = new Level(1, 1);
 
   private void pull(boolean mayOverlap) {
-    Pull.Offer offer = new Pull.Offer(true, mayOverlap, false, false, null);
+    Pull.Offer offer = new Pull.Offer(true, false, mayOverlap, false, false, null);
     codec.pulled(new Pull(new Header(1, PeerId.worker(0), 1, 1, 1, 0, 0), 1, false, offer));
   }
 
   /** Pushes in the bits that were asked for, over a link on which float32 takes that long. */
   private void exchange(int rounds, double cost) {
     for (int round = 0; round < rounds; round++) {
-      push(cost * bits / Float.SIZE);
+      push(cost * level.perParameter() / Float.SIZE);
     }
   }
 
   private void push(double seconds) {
-    codec.pushed(Objects.requireNonNull(CODECS.get(bits)).encoding(), seconds);
-    link.replan(RUN, link.mayOverlap() ? 0.6 : Double.POSITIVE_INFINITY);
-    bits = link.adapts() && link.plan() != null ? plan().bits() : bits;
+    CodecProvider writer =
+        level.fragments() > 1 ? new FragmentsProvider() : WHOLE.get(level.bits());
+    codec.pushed(EncodedVector.arrived(Update.NO_TENSOR, writer.encoding()), seconds);
+    roster.replan(List.of(worker), 1000, 0);
+    level = link.adapts() && link.plan() != null ? plan().level() : level;
   }
 
   private LinkPlan plan() {
@@ -72,13 +86,13 @@ final class WorkerCodecTest {
   void aLinkThatChangesShouldBeFollowedInBothDirections() {
     pull(true);
     exchange(12, 2);
-    assertThat(plan()).isEqualTo(new LinkPlan(8, 0.5, false));
+    assertThat(plan()).isEqualTo(new LinkPlan(new Level(8, 1), 0.5, false));
 
     exchange(8, 240);
-    assertThat(plan()).isEqualTo(new LinkPlan(0.25, 1.875, true));
+    assertThat(plan()).isEqualTo(new LinkPlan(Level.QUARTER_BIT, 1.875, true));
 
     exchange(20, 1);
-    assertThat(plan()).isEqualTo(new LinkPlan(8, 0.25, false));
+    assertThat(plan()).isEqualTo(new LinkPlan(new Level(8, 1), 0.25, false));
   }
 
   @Test
@@ -89,7 +103,7 @@ final class WorkerCodecTest {
     for (int trial = 0; trial < 3; trial++) {
       codec.waits();
       pull(true);
-      push(240 / 2.0 * (1 + bits / Float.SIZE));
+      push(240 / 2.0 * (1 + level.perParameter() / Float.SIZE));
     }
 
     assertThat(plan().seconds()).isCloseTo(1.875, within(1e-9));
@@ -100,7 +114,7 @@ final class WorkerCodecTest {
     pull(false);
     exchange(8, 240);
 
-    assertThat(plan()).isEqualTo(new LinkPlan(0.25, 1.875, false));
+    assertThat(plan()).isEqualTo(new LinkPlan(Level.QUARTER_BIT, 1.875, false));
   }
 
   @Test

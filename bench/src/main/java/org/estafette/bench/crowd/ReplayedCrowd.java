@@ -148,7 +148,7 @@ final class ReplayedCrowd implements AutoCloseable {
     SortedSet<PeerId> live = new TreeSet<>();
     IntStream.range(0, workers).mapToObj(PeerId::worker).forEach(live::add);
     server.on(new Event.Started(new View(PeerId.SERVER, 1, 1, live), now), effects);
-    Pull.Offer offer = new Pull.Offer(false, false, true, false, null);
+    Pull.Offer offer = new Pull.Offer(false, false, false, true, false, null);
     for (PeerId worker : live) {
       server.on(
           new Event.Received(

@@ -89,7 +89,9 @@ public final class ErrorFeedbackCheck {
     private long generation;
 
     Watched(int slot, Account account, ServerWorker plain, PushEncoder encoder) {
-      super(new EncodingWorker(new Counting(plain, account), encoder, 1, null, true));
+      super(
+          new EncodingWorker(
+              new Counting(plain, account), encoder, 1, null, EncodingWorker.Room.OVERLAP));
       this.slot = slot;
       this.account = account;
       this.encoder = encoder;

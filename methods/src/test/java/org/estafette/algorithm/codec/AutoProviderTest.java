@@ -3,6 +3,7 @@ package org.estafette.algorithm.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.Float32Vector;
@@ -32,29 +33,31 @@ class AutoProviderTest {
   })
   void itShouldTakeTheMildestCodecThatTheLinkCarries(
       double pushSteps, int steps, boolean overlaps, String codec) {
-    assertThat(chosen(pushSteps, steps, overlaps, 0)).isEqualTo(codec);
+    assertThat(chosen(pushSteps, steps, overlaps, null)).isEqualTo(codec);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "120, 8, 8-bit",
-    "120, 4, 4-bit",
-    "1, 1, 1-bit",
-    "1, 0.25, fragments",
-    "0.04, 2, none"
+    "120, 8, 1, 8-bit",
+    "120, 4, 1, 4-bit",
+    "1, 1, 1, 1-bit",
+    "1, 1, 4, fragments",
+    "0.04, 2, 1, none",
+    "0.04, 1, 4, none",
+    "0.04, 2, 8, fragments"
   })
-  void itShouldSendTheBitsThatTheServerAsksForUnlessTheLinkIsFast(
-      double pushSteps, double bits, String codec) {
-    assertThat(chosen(pushSteps, 1, false, bits)).isEqualTo(codec);
+  void itShouldSendWhatTheServerAsksForOnASlowLinkOrInLongRounds(
+      double pushSteps, int bits, int fragments, String codec) {
+    assertThat(chosen(pushSteps, 1, false, new Level(bits, fragments))).isEqualTo(codec);
   }
 
-  private static String chosen(double pushSteps, int steps, boolean overlaps, double bits) {
+  private static String chosen(double pushSteps, int steps, boolean overlaps, Level level) {
     CodecProvider auto = new AutoProvider();
     OptionValues values = OptionValues.of(auto.methodInfo().options(), Map.of());
     PushEncoder encoder =
         PushEncoder.of(auto, new CodecProvider.Request(LAYOUT, 1, values)).orElseThrow();
     encoder.link(Float.BYTES * LAYOUT.length() / pushSteps);
-    encoder.round(1, new PushFormat(bits, 1), steps, true);
+    encoder.round(1, new PushFormat(level, 1), steps, true);
     encoder.step(1, overlaps);
     try (EncodedVector push =
         new EncodedVector(Lease.unpooled(Float32Vector.allocate(LAYOUT.length())))) {

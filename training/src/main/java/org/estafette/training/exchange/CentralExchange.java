@@ -214,8 +214,10 @@ public non-sealed class CentralExchange extends Exchange {
     Footprint server = node.ofServer(node.outerVectors(), partial);
     if (config.server().outer().byAgreement()
         && RuleTraits.of(ConfiguredMethods.outer(config, 1, Precision.FLOAT32)).plain()
-        && node.local() + node.remote() > 2) {
-      server = server.plus(node.vectors("server", "momentum of long rounds", 2));
+        && config.schedule().scaling() == 1
+        && !config.rewards().enabled()
+        && node.local() + node.remote() > 1) {
+      server = server.plus(node.vectors("server", "momentum of long rounds", 1));
     }
     if (optimizerSnapshot().isEmpty() || node.local() == 0) {
       return server;

@@ -248,7 +248,8 @@ public final class DecentralizedExchange extends Exchange {
     // A step with rewards reports the tokens of its problems, but learns from their answers.
     double peakRate = config.rewards().enabled() ? Double.NaN : peakRate();
     return new PeerPaces(
-        Scheduler.ofPeers(schedule, batch, new OptimizerLimits(peakRate, MOST_WEIGHT), places),
+        Scheduler.ofPeers(
+            schedule, batch, new OptimizerLimits(peakRate, MOST_WEIGHT, false), places),
         runWide,
         new PeerPaces.Limits(longest, together, budget::steps, hasUnlikeShards()));
   }

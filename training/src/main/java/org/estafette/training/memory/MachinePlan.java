@@ -24,6 +24,18 @@ public record MachinePlan(
     Optional<LocalHosts> hosts,
     MemoryEstimate memory,
     boolean inherited) {
+  /**
+   * The vectors that a worker on a fast link adds when it compresses and overlaps: its error, the
+   * latest answer, two starts of a round, a push, and the server's copy of that answer.
+   */
+  private static final int VECTORS_OF_LONG_ROUNDS = 6;
+
+  /** Whether the memory that is left lets all workers here follow the others into long rounds. */
+  public boolean hasRoomForLongRounds(long parameters) {
+    return memory.spareBytes() / Math.max(1, workers.count())
+        >= (long) VECTORS_OF_LONG_ROUNDS * Float.BYTES * parameters;
+  }
+
   /** What this machine changes in order to save memory. */
   public Settings savings(RunConfig config) {
     Settings all = Settings.NONE;

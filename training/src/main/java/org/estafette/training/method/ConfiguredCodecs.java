@@ -19,6 +19,7 @@ import org.estafette.algorithm.server.direct.DirectRounds;
 import org.estafette.algorithm.server.direct.DirectWorker;
 import org.estafette.algorithm.server.encoding.EncodingServer;
 import org.estafette.algorithm.server.encoding.EncodingWorker;
+import org.estafette.algorithm.server.encoding.EncodingWorker.Room;
 import org.estafette.device.CodecOps;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
@@ -40,8 +41,19 @@ public final class ConfiguredCodecs {
   /** Null if whole parameters travel to every new worker. */
   private final @Nullable InitialParameters initial;
 
+  private final boolean roomForLongRounds;
+
+  /**
+   * @param roomForLongRounds whether this machine's workers have the memory to compress on a fast
+   *     link
+   */
   public ConfiguredCodecs(
-      RunConfig config, Layout layout, Device device, @Nullable InitialParameters initial) {
+      RunConfig config,
+      Layout layout,
+      Device device,
+      @Nullable InitialParameters initial,
+      boolean roomForLongRounds) {
+    this.roomForLongRounds = roomForLongRounds;
     this.config = config;
     this.layout = layout;
     this.initial = initial;
@@ -137,7 +149,12 @@ public final class ConfiguredCodecs {
       ServerWorker plain, PushEncoder encoder, double stepAhead, @Nullable InitialParameters own) {
     boolean mayOverlap =
         !config.synchronous() || config.exchange().overlap() != ExchangeSection.Overlap.OFF;
-    return new EncodingWorker(plain, encoder, stepAhead, own, mayOverlap);
+    return new EncodingWorker(
+        plain,
+        encoder,
+        stepAhead,
+        own,
+        !mayOverlap ? Room.COMPRESSION : roomForLongRounds ? Room.LONG_ROUNDS : Room.OVERLAP);
   }
 
   /** Bytes of an encoded answer at most; 0 if only the answers on slow links are encoded. */

@@ -22,6 +22,35 @@ public final class EarlierSimulations {
     state.at("/schedule/workers").forEach(worker -> ((ObjectNode) worker).remove(DERIVED));
     state.findParents("shardStep").forEach(order -> upgradeOrder((ObjectNode) order));
     state.findParents("codecs").forEach(pull -> upgradePull((ObjectNode) pull));
+    state.findValues("format").forEach(EarlierSimulations::upgradeBits);
+    state.at("/schedule/workers").forEach(worker -> upgradeBits(worker.at("/link/choice/plan")));
+    if (state.at("/schedule/plan") instanceof ObjectNode plan && !plan.has("fragments")) {
+      plan.put("fragments", 1);
+    }
+    dropMomentum(state);
+  }
+
+  /** A wish or a plan had only bits for each parameter, and fewer than one meant a quarter. */
+  private static void upgradeBits(JsonNode any) {
+    if (any instanceof ObjectNode owner && owner.has("bits")) {
+      double bits = owner.remove("bits").asDouble();
+      if (bits > 0) {
+        owner
+            .putObject("level")
+            .put("bits", (int) Math.ceil(bits))
+            .put("fragments", bits < 1 ? 4 : 1);
+      }
+    }
+  }
+
+  /** The former momentum of long rounds fits no present rule. A few rounds build up a new one. */
+  private static void dropMomentum(JsonNode state) {
+    if (state.at("/schedule/weights") instanceof ObjectNode weights) {
+      weights.remove("turn");
+    }
+    if (state.at("/server/vectors") instanceof ObjectNode vectors) {
+      vectors.remove(List.of("long-round-momentum", "long-round-start"));
+    }
   }
 
   /** An order called the phase of its round a stage. */

@@ -147,7 +147,12 @@ public final class RunBuilder {
                   RunExtension.class, e -> e.protection(plan, model.layout(), feed.budget()::steps))
               .orElse(Protection.NONE);
       ConfiguredCodecs codecs =
-          new ConfiguredCodecs(config, model.layout(), devices.of(0), initial(config, model, size));
+          new ConfiguredCodecs(
+              config,
+              model.layout(),
+              devices.of(0),
+              initial(config, model, size),
+              machine == null || machine.hasRoomForLongRounds(model.layout().length()));
       Exchange exchange =
           exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, protection));
       Supplier<WorkerNeed> least =

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
 import org.estafette.history.AssignedSteps;
 import org.estafette.history.HistoryListener;
@@ -61,16 +62,21 @@ public final class SimulatedHistory implements HistoryListener, AutoCloseable {
 
   @Override
   public void duplicated(double at, PeerId to, Update update) {
-    if (to.isServer()) {
+    if (isPush(to, update)) {
       recorder.duplicated(at, update.header());
     }
   }
 
   @Override
   public void lost(double at, PeerId to, Update update, String why) {
-    if (to.isServer()) {
+    if (isPush(to, update)) {
       recorder.notSent(at, update.header(), why);
     }
+  }
+
+  /** The slices and sums of a direct exchange have numbers of their own, which are no pushes. */
+  private static boolean isPush(PeerId to, Update update) {
+    return to.isServer() && update instanceof PseudoGradient;
   }
 
   @Override

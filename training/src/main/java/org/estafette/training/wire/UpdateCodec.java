@@ -12,6 +12,7 @@ import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
@@ -328,10 +329,17 @@ public final class UpdateCodec {
     order(b, a.order());
     text(b, a.reason());
     optional(b, a.overlapped(), UpdateCodec::order);
-    optional(
-        b,
-        a.format(),
-        (to, format) -> flag(to.putDouble(format.bits()).putLong(format.turn()), format.whole()));
+    optional(b, a.format(), UpdateCodec::format);
+  }
+
+  private static void format(ByteBuffer b, PushFormat format) {
+    optional(b, format.level(), (to, level) -> to.putInt(level.bits()).putInt(level.fragments()));
+    flag(b.putLong(format.turn()), format.whole());
+  }
+
+  private static PushFormat format(ByteBuffer b) throws UnreadableUpdateException {
+    Level level = follows(b) ? new Level(b.getInt(), b.getInt()) : null;
+    return new PushFormat(level, b.getLong(), follows(b));
   }
 
   private static Assignment assignment(ByteBuffer b) throws UnreadableUpdateException {
@@ -340,7 +348,7 @@ public final class UpdateCodec {
         order(b),
         text(b),
         follows(b) ? order(b) : null,
-        follows(b) ? new PushFormat(b.getDouble(), b.getLong(), follows(b)) : null);
+        follows(b) ? format(b) : null);
   }
 
   private static void order(ByteBuffer b, TrainOrder o) {

@@ -86,7 +86,9 @@ final class CountedStepsTest {
     OVERLAPPED_RING(PEERS + UNTUNED + "strategy=gossip topology.kind=ring gossip.overlap=true"),
     ASYNCHRONOUS_RELAY(PEERS + UNTUNED + "strategy=relay relay.asynchronous=true"),
     DIRECT_WITH_MAILBOX("@first-beside=true exchange.route=direct " + GatheringMailbox.SETTINGS),
-    DIRECT_WITH_MOMENTUM("@first-beside=true exchange.route=direct mailbox=delayed-nesterov");
+    DIRECT_WITH_MOMENTUM("@first-beside=true exchange.route=direct mailbox=delayed-nesterov"),
+    LONG_ROUNDS("@first-beside=true workers.step-seconds=8"),
+    LONG_ROUNDS_OF_GUESTS("@first-beside=true @guests=true workers.step-seconds=16");
 
     final String settings;
 
@@ -139,7 +141,7 @@ final class CountedStepsTest {
   void theFinalModelShouldHaveEveryStep(Road road, Trouble trouble, int seed) throws Exception {
     SplittableRandom random =
         new SplittableRandom(CounterRandom.key(seed, road.ordinal(), trouble.ordinal()));
-    double at = random.nextDouble(20, 60);
+    double at = random.nextDouble(20, 60) * (road.name().startsWith("LONG") ? 4 : 1);
     int workers = random.nextInt(2, 6);
     int victim = random.nextInt(1, workers);
     String lines =

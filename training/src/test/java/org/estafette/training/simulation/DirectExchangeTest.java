@@ -62,6 +62,14 @@ final class DirectExchangeTest {
           + " @coordinator-download=12.5e6 ";
 
   private static final String SHORT = "tokens=16000 ";
+
+  /** A run whose rate is scaled is a fine-tune, and so keeps short rounds without momentum. */
+  private static final String SHORT_ROUNDS = "schedule.scaling=1.01 ";
+
+  /** Four machines take 500 long steps each. */
+  private static final String LONG_ROUNDS =
+      "schedule.scaling=1 workers.count=4 tokens=32000 workers.step-seconds=3.2 ";
+
   private static final String DIRECTLY = "exchange their updates directly";
   private static final double STEP = 1e-4;
 
@@ -184,7 +192,8 @@ final class DirectExchangeTest {
   /** The settings are parted by spaces, and @ stands for the section of the lines. */
   private Outcome run(String settings, String... faults) throws Exception {
     Map<String, String> keys = new LinkedHashMap<>();
-    for (String setting : (COMMON + settings).replace("@", "simulation.lines.").split(" +", 0)) {
+    for (String setting :
+        (COMMON + SHORT_ROUNDS + settings).replace("@", "simulation.lines.").split(" +", 0)) {
       String[] pair = setting.split("=", 2);
       keys.put(pair[0], pair[1]);
     }
@@ -262,6 +271,58 @@ final class DirectExchangeTest {
         .doesNotContain("through the coordinator");
     direct.assertHasEveryPushOnce();
     assertThat(direct.seen()).allSatisfy(share -> assertThat(share).isBetween(0.9, 1.05));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "@guests=true",
+        "strategy=sync",
+        "simulation.nodes=[{at:300,latency:0.02}]",
+        "simulation.deaths=[{at:300,slot:2,downtime:200}]",
+        "history.record=true"
+      })
+  void longRoundsShouldMoveEveryFragmentAlikeAndKeepAllMachinesBusy(String more) throws Exception {
+    Outcome run = run(LONG_ROUNDS + more);
+
+    // The momentum carries each push on, by 1/(1 − β²) with β from 0.4 to 0.7.
+    double usual = run.moved().getFirst();
+    assertThat(usual).isBetween(1.19, 1.96);
+    assertThat(run.moved()).allSatisfy(share -> assertThat(share / usual).isBetween(0.97, 1.03));
+    // The trainer of a worker that has died keeps the model that it had then.
+    assertThat(run.meanSeen() / usual).isBetween(more.contains("deaths") ? 0.75 : 0.9, 1.03);
+    assertThat(run.seconds()).isLessThan(1.25 * 3.2 * 500);
+    assertThat(run.notes().contains(DIRECTLY))
+        .isEqualTo(!more.contains("guests") && !more.contains("sync"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kind = lose, probability = 0.03",
+        "kind = duplicate, probability = 0.3",
+        "kind = delay, most = 4",
+        "kind = freeze, who = worker-0"
+      })
+  void longRoundsShouldGetOverAFault(String fault) throws Exception {
+    Outcome run =
+        run(
+            LONG_ROUNDS + "history.record=true workers.timeout=20s",
+            "{ " + fault + ", at = 200, seconds = 200 }");
+
+    assertThat(run.moved())
+        .allSatisfy(share -> assertThat(share / run.moved().getFirst()).isBetween(0.95, 1.05));
+    assertThat(run.longestRound("worker-1", 900, 1400)).isLessThan(3 * 3.2);
+    assertThat(CombinedHistory.read(List.of(dir)).check().violations()).isEmpty();
+  }
+
+  @Test
+  void aShortRunShouldLeaveAHomesLineAloneAndLoseLittleByIt() throws Exception {
+    Outcome run = run(LONG_ROUNDS + "tokens=3840 @upload=2.5e6 @coordinator-upload=2.5e6");
+
+    assertThat(run.steps("worker-0")).isGreaterThan(220);
+    assertThat(run.seconds()).isLessThan(1.05 * 3.2 * 240);
   }
 
   @Test

@@ -11,6 +11,7 @@ import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
@@ -53,7 +54,7 @@ final class UpdateCodecTest {
                 work.order().withShare(0.5),
                 "with a format",
                 work.order(),
-                new PushFormat(0.25, 7))),
+                new PushFormat(new Level(2, 8), 7))),
         new NeighbourModel(push, ExchangeTag.MODEL, PAYLOAD),
         new NeighbourModel(push, new ExchangeTag(3, 1, 15), PAYLOAD),
         new NeighbourShare(push, new ExchangeTag(0, 1, 0.125), PAYLOAD),

@@ -29,7 +29,6 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.PushFormat;
-import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.AutoFormats;
 import org.estafette.algorithm.codec.AutoFormats.Format;
 import org.estafette.algorithm.codec.EncodedVector;
@@ -181,7 +180,7 @@ public final class DirectRounds {
     }
     Cut cut = cutOf(outline);
     cuts.put(from.sender(), cut);
-    return push.with(EncodedVector.arrived(Update.NO_TENSOR, cut.format().encoding()));
+    return push.with(EncodedVector.elsewhere(cut.format()));
   }
 
   private boolean fits(Outline outline) {
@@ -595,7 +594,7 @@ public final class DirectRounds {
   }
 
   private static PushFormat after(Format pushed, Format usual) {
-    return new PushFormat(usual.bits(), pushed.turn() + 1L);
+    return new PushFormat(usual.level(), pushed.turn() + 1L);
   }
 
   /** The members' parameters have changed in another way than by an exchange. */

@@ -54,7 +54,7 @@ public final class DirectWire {
 
   /**
    * What a message costs, for a simulation. At full size, its fields are too few to count, and all
-   * slices are equally long, which those of a miniature are not.
+   * slices and fragments are equally long, which those of a miniature are not.
    *
    * @param share of the parameters that its sender or receiver works on
    */
@@ -97,7 +97,8 @@ public final class DirectWire {
       MemorySegment slice,
       AutoFormats.Format format,
       int slices) {
-    return share(from, message, slice, new Size(format.bytes() / slices, format.share() / slices));
+    return share(
+        from, message, slice, new Size(format.meanBytes() / slices, format.share() / slices));
   }
 
   /**

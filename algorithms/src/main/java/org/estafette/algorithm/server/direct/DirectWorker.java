@@ -83,6 +83,10 @@ public final class DirectWorker extends ForwardingWorker {
   private long pushed;
 
   private boolean direct;
+
+  /** That of the latest push if it went to the owners. A repetition needs it after its receipt. */
+  private @Nullable Outline outlined;
+
   private @Nullable Due due;
   private double now;
 
@@ -270,21 +274,19 @@ public final class DirectWorker extends ForwardingWorker {
               && !errors.isLastPush()
               && (direct || format.bits() < DIRECT_BELOW_BITS);
     }
-    if (direct && !repeated && format != null) {
-      keep(push, format);
+    Sent kept = direct && !repeated && format != null ? keep(push, format) : null;
+    if (!repeated) {
+      outlined = kept == null ? null : kept.outline();
     }
-    Sent kept = sent.get(sequence);
+    // The outline goes first, so that the server can weigh the push while its slices travel.
+    effects.send(
+        PeerId.SERVER, new PseudoGradient(push.header(), push.delta(), push.report(), outlined));
     if (kept == null) {
-      effects.send(PeerId.SERVER, push);
       return;
     }
     Format cut = formats.numbered(kept.outline().format());
-    // The outline goes first, so that the server can weigh the push while its slices travel.
-    effects.send(
-        PeerId.SERVER,
-        new PseudoGradient(push.header(), push.delta(), push.report(), kept.outline()));
     List<PeerId> owners = partition.owners();
-    for (int slice = 0; !repeated && slice < owners.size(); slice++) {
+    for (int slice = 0; slice < owners.size(); slice++) {
       send(
           owners.get(slice),
           wire.share(
@@ -297,7 +299,7 @@ public final class DirectWorker extends ForwardingWorker {
     }
   }
 
-  private void keep(PseudoGradient push, Format format) {
+  private Sent keep(PseudoGradient push, Format format) {
     PackedVector values = EncodedVector.packed(push.delta()).getFirst();
     double[] sample = new double[directions.size()];
     directions.read(values, sample);
@@ -308,20 +310,22 @@ public final class DirectWorker extends ForwardingWorker {
             values.squaredNorm(),
             sketcher.of(values).clone(),
             Outline.Sample.of(sample));
-    sent.put(
-        push.header().sequence(),
+    Sent kept =
         new Sent(
             outline,
             Objects.requireNonNull(EncodedVector.payload(push.delta())).memory().retain(),
-            values));
+            values);
+    sent.put(push.header().sequence(), kept);
     // A refused push gets no receipt.
     if (sent.size() > DirectRounds.KEPT_RECEIPTS) {
       sent.pollFirstEntry().getValue().memory().close();
     }
+    return kept;
   }
 
   private void forgetServer() {
     partition = Partition.NONE;
+    outlined = null;
     owner.clear();
     sums.clear();
     sent.values().forEach(push -> push.memory().close());

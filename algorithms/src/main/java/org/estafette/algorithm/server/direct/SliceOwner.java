@@ -118,16 +118,21 @@ final class SliceOwner {
   private Float32Vector residualFor(Call due, Format format) {
     Call last = before;
     long length = format.blocks().slice(due.place().slice(), due.slices()).length();
-    // Codecs of more than two bits cut the model at other places.
+
     if (residual == null
         || last == null
         || last.partition() != due.partition()
-        || (formats.numbered(last.format()).bits() > 2) != (format.bits() > 2)) {
+        || ignoresTensors(formats.numbered(last.format())) != ignoresTensors(format)) {
       dropResidual();
       residual = Float32Vector.allocate(length);
     }
     before = due;
     return residual;
+  }
+
+  /** Whole models of more than two bits are cut into slices at other places than the rest. */
+  private static boolean ignoresTensors(Format format) {
+    return format.level().fragments() == 1 && format.level().bits() > 2;
   }
 
   /** Adds the slices in one pass, and returns the terms that have none. */

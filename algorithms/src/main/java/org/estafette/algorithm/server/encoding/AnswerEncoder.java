@@ -1,6 +1,5 @@
 package org.estafette.algorithm.server.encoding;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -143,10 +142,7 @@ final class AnswerEncoder {
   private GlobalModel difference(Answer answer, PushEncoder encoder, long base, boolean together) {
     Receiver receiver = answer.receiver();
     SentModel known = Objects.requireNonNull(receiver.known);
-    boolean suits =
-        together
-            && receiver.encoder != null
-            && receiver.encoder.encoding().equals(encoder.encoding());
+    boolean suits = together && receiver.encoder != null && receiver.encoder.isLike(encoder);
     receiver.misfits = suits ? 0 : receiver.misfits + 1;
     // A worker that is late on its own makes do with what the others have got.
     boolean advances =
@@ -158,17 +154,21 @@ final class AnswerEncoder {
 
   /** For the encoding in which most of the model's workers push. */
   private @Nullable PushEncoder usualEncoder(SentModel model) {
-    Map<Encoding, List<PushEncoder>> alike = new LinkedHashMap<>();
-    for (Receiver holder : receivers.holdersOf(model)) {
-      if (holder.encoder != null) {
-        alike
-            .computeIfAbsent(holder.encoder.encoding(), _ -> new ArrayList<>())
-            .add(holder.encoder);
-      }
+    List<PushEncoder> all =
+        receivers.holdersOf(model).stream()
+            .map(holder -> holder.encoder)
+            .filter(Objects::nonNull)
+            .toList();
+    Map<PushEncoder, Integer> alike = new LinkedHashMap<>();
+    for (PushEncoder encoder : all) {
+      alike.merge(
+          alike.keySet().stream().filter(encoder::isLike).findFirst().orElse(encoder),
+          1,
+          Integer::sum);
     }
-    return alike.values().stream()
-        .max(Comparator.comparingInt(List::size))
-        .map(List::getFirst)
+    return alike.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
         .orElse(null);
   }
 

@@ -9,10 +9,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.NamedSums;
 import org.estafette.algorithm.Outcome;
@@ -22,11 +22,12 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.PushEncoder;
-import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.HeldBack;
 import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerSchedule;
 import org.estafette.algorithm.server.direct.DirectRounds;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,17 @@ final class DirectRoute implements Route {
   private boolean isWanted(PeerId worker, Receiver receiver, double now) {
     return receiver.direct
         && (receiver.turn != Receiver.NO_ROUND || staysToTheEnd(worker))
+        && !ServerSchedule.follows(server, worker)
         && rounds.wants(worker, now);
+  }
+
+  /**
+   * A worker that only follows the others' long rounds is beside the server, whose part of an
+   * exchange carries its push. An earlier answer would lack the members' pushes of its fragment.
+   */
+  @Override
+  public boolean awaitsSums(PeerId worker) {
+    return rounds.isActive() && ServerSchedule.follows(server, worker);
   }
 
   /** A member whose steps are done still sums its slice of the others' last pushes. */
@@ -139,7 +150,8 @@ final class DirectRoute implements Route {
       return true;
     }
     if (!(endsRound || rounds.isStalledFor(answer.to()))
-        || !rounds.canAnswer(answer.to())
+        || !(rounds.canAnswer(answer.to())
+            || (awaitsSums(answer.to()) && message.assignment() != null))
         || (message.assignment() == null && staysToTheEnd(answer.to()))
         || !(message.outcome() instanceof Outcome.Applied)
         || message.answers() == answer.receiver().request) {
@@ -358,13 +370,13 @@ final class DirectRoute implements Route {
    * the next turn.
    */
   private UnaryOperator<Answer> inOneFormat(List<Answer> answers) {
-    List<Double> asked =
+    List<Level> asked =
         answers.stream()
             .map(answer -> answer.model().assignment())
             .map(next -> next == null ? null : next.format())
-            .filter(format -> format != null && format.bits() > 0 && !format.whole())
-            .map(PushFormat::bits)
-            .sorted()
+            .map(format -> format == null || format.whole() ? null : format.level())
+            .filter(Objects::nonNull)
+            .sorted(Comparator.comparingDouble(Level::perParameter))
             .toList();
     PushFormat next = rounds.next();
     PushFormat format =
@@ -378,20 +390,7 @@ final class DirectRoute implements Route {
    */
   private Answer between(Answer answer) {
     PushFormat format = rounds.next(answer.to());
-    return format == null ? unlessMember(answer) : answer.asking(format);
-  }
-
-  /**
-   * The server takes any fragment for a quarter, so it would misjudge the link of a worker that
-   * sent it halves.
-   */
-  private Answer unlessMember(Answer answer) {
-    Assignment next = answer.model().assignment();
-    PushFormat format = next == null ? null : next.format();
-    boolean halves = format != null && format.bits() > Transfer.FEWEST_BITS && format.bits() < 1;
-    return halves && format != null && !rounds.isMember(answer.to())
-        ? answer.asking(new PushFormat(Transfer.FEWEST_BITS, format.turn()))
-        : answer;
+    return format == null ? answer : answer.asking(format);
   }
 
   private void regroupAndRelease(
@@ -401,13 +400,25 @@ final class DirectRoute implements Route {
       SentModel known = answer.receiver().known;
       // A worker that has asked for something else meanwhile has been answered.
       if (known != null && answer.receiver().request < answer.model().answers()) {
-        send.accept(
-            unlessMember(
-                new Answer(
-                    answer.to(), answer.receiver(), answer.with(known.parameters().retain()))));
+        Lease parameters =
+            known.equals(model) || !ServerSchedule.follows(server, answer.to())
+                ? known.parameters().retain()
+                : current(effects);
+        send.accept(new Answer(answer.to(), answer.receiver(), answer.with(parameters)));
       }
     }
     answers.clear();
+  }
+
+  /** The server's parameters, as a lease that later pushes do not change. */
+  private Lease current(Effects effects) {
+    Lease lent = server.lend(server.parameters());
+    if (lent != null) {
+      return lent;
+    }
+    Lease copy = effects.lease();
+    copy.vector().copyFrom(server.parameters());
+    return copy;
   }
 
   @Override

@@ -11,6 +11,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ForwardingEffects;
 import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Level;
 import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.PeerId;
@@ -54,6 +55,7 @@ public final class EncodingServer extends ForwardingServer {
   private final Receivers receivers;
   private final AnswerEncoder answers;
   private final Route route;
+  private boolean toldOfLongRounds;
 
   /** The time of the latest event. */
   private double latest;
@@ -155,9 +157,16 @@ public final class EncodingServer extends ForwardingServer {
     return route.load(worker);
   }
 
-  /** What the user should be told of the direct exchange, since the last call. */
+  /** What the user should be told of the exchanges, since the last call. */
   public List<String> takeNotes() {
-    return route.takeNotes();
+    List<String> notes = new ArrayList<>(route.takeNotes());
+    if (!toldOfLongRounds && ServerSchedule.fragments(this) > 1) {
+      toldOfLongRounds = true;
+      notes.add(
+          "the run takes long rounds: fragments of the model travel in turn, and the shared model"
+              + " has momentum");
+    }
+    return notes;
   }
 
   @Override
@@ -185,8 +194,13 @@ public final class EncodingServer extends ForwardingServer {
     if (receiver.encoder == null || !receiver.encoder.encoding().equals(encoding)) {
       receiver.encoder = encoders.apply(encoding).orElse(null);
     }
+    Level level = EncodedVector.level(push.delta());
     if (receiver.encoder == null) {
       receivers.forget(worker); // The worker keeps no answer to such a push either.
+    } else if (level != null
+        && receiver.encoder.fragments() != null
+        && !level.equals(receiver.encoder.fragments())) {
+      receiver.encoder = receiver.encoder.withFragments(level);
     }
   }
 
@@ -211,7 +225,8 @@ public final class EncodingServer extends ForwardingServer {
           || !(model.parameters().vector() instanceof Float32Vector)) {
         route.beforeAnswer(to, driver);
         super.send(to, message);
-      } else if (receivers.isShared(receiver) || (receiver.direct && receiver.known != null)) {
+      } else if (receivers.isShared(receiver)
+          || ((receiver.direct || route.awaitsSums(to)) && receiver.known != null)) {
         shared.add(new Answer(to, receiver, model));
       } else {
         deliver(new Answer(to, receiver, model), false);

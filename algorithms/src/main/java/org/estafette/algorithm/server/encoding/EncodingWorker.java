@@ -18,6 +18,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.PushFormat;
 import org.estafette.algorithm.PushPart;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.codec.EncodedVector;
@@ -54,7 +55,7 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
 
   private final PushEncoder encoder;
   private final double stepAhead;
-  private final boolean mayOverlap;
+  private final Room room;
 
   /** The parameters that encoded answers build on. */
   private final LastAnswer received = new LastAnswer();
@@ -82,6 +83,16 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
   private @Nullable Lease heldStart;
 
   private @Nullable Blocks heldFragment;
+
+  /** What a worker's machine has the memory for. Each case includes those before it. */
+  public enum Room {
+    /** It compresses if its link is slow. */
+    COMPRESSION,
+    /** It also trains during an exchange. */
+    OVERLAP,
+    /** It does both on a fast link too, if the run takes long rounds. */
+    LONG_ROUNDS
+  }
 
   /** The parameters of the last answer received, from which the server may send differences. */
   private static final class LastAnswer {
@@ -169,16 +180,16 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
    * @param encoder used by this worker only; the worker's next incarnation may take it over
    * @param stepAhead γ, from 0 to 1
    * @param initial null if it cannot compute them
-   * @param mayOverlap false if its machine has no memory for overlapped rounds
+   * @param room what its machine has the memory for
    */
   public EncodingWorker(
       ServerWorker worker,
       PushEncoder encoder,
       double stepAhead,
       @Nullable InitialParameters initial,
-      boolean mayOverlap) {
+      Room room) {
     super(worker);
-    this.mayOverlap = mayOverlap;
+    this.room = room;
     this.initial = initial;
     this.stepAhead = stepAhead;
     this.encoder = encoder;
@@ -296,7 +307,13 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
 
   private Pull withOffer(Pull pull, Pull.@Nullable Initial own) {
     return pull.with(
-        new Pull.Offer(encoder.adapts(), mayOverlap, encoder.readsSeries(), false, own));
+        new Pull.Offer(
+            encoder.adapts(),
+            room == Room.LONG_ROUNDS,
+            room != Room.COMPRESSION,
+            encoder.readsSeries(),
+            false,
+            own));
   }
 
   /**
@@ -349,9 +366,16 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
       }
       Lease held = heldStart;
       Lease start = held == null ? lease() : held.retain();
-      encoder.stepAhead(parameters, stepAhead, start.vector(), heldFragment);
+      encoder.stepAhead(
+          parameters, takesLongRounds() ? 1 : stepAhead, start.vector(), heldFragment);
       dropStart();
       begin(start);
+    }
+
+    /** The error then holds mostly the worker's own steps, which it must keep in full. */
+    private boolean takesLongRounds() {
+      PushFormat format = assigned == null ? null : assigned.format();
+      return format != null && format.level() != null && format.level().isLong();
     }
 
     /** Takes over the lease. */

@@ -61,6 +61,11 @@ interface Route {
     return null;
   }
 
+  /** Whether the worker pushes to the server, but is answered only when the members are. */
+  default boolean awaitsSums(PeerId worker) {
+    return false;
+  }
+
   /** Whether a worker without a round still takes part in the others' exchanges. */
   default boolean staysToTheEnd(PeerId worker) {
     return false;

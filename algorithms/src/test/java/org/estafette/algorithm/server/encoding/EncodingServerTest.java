@@ -97,7 +97,8 @@ class EncodingServerTest {
   }
 
   private EncodingWorker worker(InitialParameters initial) {
-    return new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, initial, true);
+    return new EncodingWorker(
+        new LocalSgdWorker(7, 3, 0.5), encoder, 1, initial, EncodingWorker.Room.OVERLAP);
   }
 
   private static InitialParameters initial(double value) {
@@ -470,7 +471,7 @@ class EncodingServerTest {
   void aWorkerThatOffersNoInitialParametersShouldGetWholeParameters() {
     for (long sequence = 1; sequence <= 3; sequence++) {
       Header h = new Header(7, WORKER, 1, sequence, 1, 0, 0);
-      Pull.Offer offer = new Pull.Offer(false, true, false, false, null);
+      Pull.Offer offer = new Pull.Offer(false, false, true, false, false, null);
       server.on(new Event.Received(new Pull(h, 1, false, offer), 0), fromServer);
       assertThat(EncodedVector.payload(fromServer.sent.getLast().model().parameters())).isNull();
     }
@@ -497,7 +498,7 @@ class EncodingServerTest {
 
   @Test
   void aWorkerThatHasWaitedShouldGetWhatItMissedInFourBits() {
-    format = new PushFormat(0, 1);
+    format = new PushFormat(null, 1);
     x.fill(5);
     join();
     deliver();

@@ -52,7 +52,8 @@ class EncodingWorkerTest {
   private final LargestElement codec = new LargestElement();
   private final PushEncoder encoder = codec.encoder(LENGTH);
   private final EncodingWorker worker =
-      new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, null, true);
+      new EncodingWorker(
+          new LocalSgdWorker(7, 3, 0.5), encoder, 1, null, EncodingWorker.Room.OVERLAP);
 
   @BeforeEach
   void start() {
@@ -216,7 +217,8 @@ class EncodingWorkerTest {
     }
     worker.close();
     try (EncodingWorker next =
-        new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder, 1, null, true)) {
+        new EncodingWorker(
+            new LocalSgdWorker(7, 3, 0.5), encoder, 1, null, EncodingWorker.Room.OVERLAP)) {
       next.on(new Event.Started(new View(PeerId.worker(0), 2, 1, new TreeSet<>()), 0), effects);
     }
     assertThat(error()).containsExactly(kept, 0.0);
@@ -230,7 +232,7 @@ class EncodingWorkerTest {
     codec.outcomes.clear();
     // A worker that does not look at its pushes: LocalSgdWorker reports this one as diverged.
     try (EncodingWorker careless =
-        new EncodingWorker(new UncheckedWorker(), encoder, 1, null, true)) {
+        new EncodingWorker(new UncheckedWorker(), encoder, 1, null, EncodingWorker.Room.OVERLAP)) {
       careless.on(round(Double.NaN, 1), effects);
       PseudoGradient push = (PseudoGradient) effects.sent.getLast().message();
       assertThat(EncodedVector.payload(push.delta())).isNull();
@@ -243,7 +245,7 @@ class EncodingWorkerTest {
   @Test
   void aPushThatALaterOneHasOvertakenShouldGoBackToTheCodec() {
     try (EncodingWorker careless =
-        new EncodingWorker(new UncheckedWorker(), encoder, 1, null, true)) {
+        new EncodingWorker(new UncheckedWorker(), encoder, 1, null, EncodingWorker.Room.OVERLAP)) {
       careless.on(round(3, -5), effects);
       careless.on(round(4, 0), effects);
       assertThat(error()).containsExactly(0.0, 0.0);
@@ -300,7 +302,8 @@ class EncodingWorkerTest {
     LargestElement other = new LargestElement();
     PushEncoder restored = other.encoder(LENGTH);
     WorkerState saved = worker.state();
-    try (EncodingWorker next = new EncodingWorker(new UncheckedWorker(), restored, 1, null, true)) {
+    try (EncodingWorker next =
+        new EncodingWorker(new UncheckedWorker(), restored, 1, null, EncodingWorker.Room.OVERLAP)) {
       next.restore(copied(saved));
       assertThat(next.state().codec().keySet()).isEqualTo(saved.codec().keySet()).hasSize(2);
       next.on(
@@ -354,7 +357,8 @@ class EncodingWorkerTest {
           }
         };
     try (EncodingWorker cautious =
-        new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), bits, 0.25, null, true)) {
+        new EncodingWorker(
+            new LocalSgdWorker(7, 3, 0.5), bits, 0.25, null, EncodingWorker.Room.OVERLAP)) {
       cautious.on(new Event.Started(view(1), 0), watching);
       Event.Received answer = (Event.Received) received(1, 1, new Outcome.Welcome());
       ((GlobalModel) answer.message()).parameters().vector().fill(10);

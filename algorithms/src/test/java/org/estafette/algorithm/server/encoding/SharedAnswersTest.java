@@ -106,7 +106,7 @@ final class SharedAnswersTest {
 
   private void join(boolean readSeries) {
     x.vector().fill(0);
-    Pull.Offer offer = new Pull.Offer(false, true, readSeries, false, null);
+    Pull.Offer offer = new Pull.Offer(false, false, true, readSeries, false, null);
     for (int slot = 0; slot < WORKERS; slot++) {
       server.on(new Event.Received(new Pull(from(slot), 1, false, offer), 0), effects);
     }

@@ -38,6 +38,21 @@ final class CrowdRules {
   /** Times the root of a run's tokens, the most tokens of one step of all workers together. */
   private static final double CRITICAL_BATCH = 8;
 
+  /**
+   * Times the root of a run's tokens, about the tokens of the best step of all workers together. It
+   * was fitted to small GPTs, and errs on the small side for large models (arXiv 2505.13738).
+   */
+  private static final double BEST_BATCH = 0.75;
+
+  /** A batch that is so many times smaller than the best loses more than chance does. */
+  private static final int FAR_BELOW = 3;
+
+  /** Accumulation leaves the fastest worker at least so many steps. */
+  private static final double ENOUGH_STEPS = 2000;
+
+  private static final String ACCUMULATE = "model.accumulate";
+  private static final String STEP_SECONDS = "workers.step-seconds";
+
   private static final String TAKE_TURNS =
       "workers that take turns on a few cores are equal, and wait for a core and not for a link";
 
@@ -109,9 +124,42 @@ final class CrowdRules {
                   CrowdRules::hasTooFewSteps,
                   CrowdRules::largestBatch,
                   "with a larger one, %s workers would use up this run's tokens in too few steps")
-              .naming(Draft::workers));
+              .naming(Draft::workers),
+          Rule.replace(
+                  STEP_SECONDS,
+                  run -> hasTooManySteps(run) && run.isGiven(STEP_SECONDS),
+                  run -> accumulated(run) * Double.parseDouble(run.text(STEP_SECONDS)),
+                  "a step has %s of the batches whose time was given")
+              .naming(CrowdRules::accumulated),
+          Rule.compute(
+              ACCUMULATE,
+              CrowdRules::hasTooManySteps,
+              CrowdRules::accumulated,
+              "a run of this length learns more from larger steps; model.accumulate = 1 forbids"
+                  + " them"));
 
   private CrowdRules() {}
+
+  private static boolean hasTooManySteps(Draft run) {
+    return run.isNew()
+        && Tuning.isOn(run)
+        && run.isOpen(ACCUMULATE)
+        && run.isOpen(WEIGHT)
+        && run.hasDefault("epochs")
+        && !isScript(run)
+        && !run.hasModel()
+        && !TuningRules.isFineTuning(run)
+        && !RewardRules.hasRewards(run)
+        && suits(run)
+        && accumulated(run) >= FAR_BELOW;
+  }
+
+  /** The batches that make a step of about the best size. */
+  private static int accumulated(Draft run) {
+    double tokens = run.values().get(RunKeys.TOKENS);
+    double best = Math.min(BEST_BATCH * Math.sqrt(tokens), tokens / ENOUGH_STEPS);
+    return (int) Math.round(best / (effectiveWorkers(run) * TuningRules.stepTokens(run)));
+  }
 
   private static boolean hasTooFewSteps(Draft run) {
     return run.isNew()

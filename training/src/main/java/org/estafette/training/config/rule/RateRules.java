@@ -38,7 +38,7 @@ final class RateRules {
   /**
    * Fitted to the best rates of GPTs of up to 0.4 million parameters, in runs of up to 8,000 steps.
    */
-  private static final double STEPS_AT_FULL_RATE = 150;
+  private static final double STEPS_AT_FULL_RATE = 400;
 
   private static final double LEAST_SHARE_OF_RATE = 1 / 3.0;
 
