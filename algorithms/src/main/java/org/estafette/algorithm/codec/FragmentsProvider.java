@@ -157,18 +157,19 @@ public final class FragmentsProvider implements PackedProvider {
     int count = from.get(ValueLayout.JAVA_INT_UNALIGNED, 0);
     int turn = from.get(ValueLayout.JAVA_INT_UNALIGNED, 4);
     int bits = from.get(ValueLayout.JAVA_BYTE, 8);
-    if (count < 1
+    if (count > PushPart.MOST
         || turn < 0
         || turn >= count
         || !(bits == 1 || bits == 2 || bits == 4 || bits == 8)) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "fragment=%d of %d with %d bits (expected a fragment index in range, and 1, 2, 4 or 8"
+              "fragment=%d of %d with %d bits (expected one of at most %d, and 1, 2, 4 or 8"
                   + " bits)",
               turn,
               count,
-              bits));
+              bits,
+              PushPart.MOST));
     }
     return PackedProvider.view(from, HEADER_BYTES, Blocks.of(layout).fragment(turn, count), bits);
   }

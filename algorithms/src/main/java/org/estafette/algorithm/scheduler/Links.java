@@ -20,9 +20,13 @@ sealed interface Links permits OwnLinks, SharedLink {
    */
   int replan(Collection<? extends TimedWorker> workers, RoundPlan run);
 
-  /** The workers whose lines are too slow for a run of that length. */
+  /**
+   * The workers whose lines are too slow for a run of that length.
+   *
+   * @param fastest of those on which the run can count
+   */
   default Map<TimedWorker, Wait> tooSlow(
-      List<? extends TimedWorker> workers, RoundPlan run, double now) {
+      List<? extends TimedWorker> workers, TimedWorker fastest, RoundPlan run, double now) {
     return Map.of();
   }
 

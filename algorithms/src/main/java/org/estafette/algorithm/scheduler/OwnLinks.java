@@ -97,11 +97,9 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
    */
   @Override
   public Map<TimedWorker, Wait> tooSlow(
-      List<? extends TimedWorker> workers, RoundPlan run, double now) {
+      List<? extends TimedWorker> workers, TimedWorker fastest, RoundPlan run, double now) {
     double step = run.fastestStep();
-    TimedWorker fastest =
-        workers.stream().filter(w -> w.speed() > 0).max(PlannedRoster.BY_MERIT).orElse(null);
-    if (!mayTakeTurns || fastest == null) {
+    if (!mayTakeTurns) {
       return Map.of();
     }
     double afterStart = Math.min(run.runSteps(), 2 * (run.runSteps() - EARLY_STEPS));

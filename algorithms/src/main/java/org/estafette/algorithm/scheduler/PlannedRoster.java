@@ -96,17 +96,25 @@ final class PlannedRoster extends Roster {
         choosesWork && leastShare < 1 ? shareOfFastest(paces(placed, 1, now), batches) : 1;
     long smaller = (long) (batches / share);
     int fragments = links.replan(workers, RoundPlan.free(paces(placed, share, now), smaller));
+    excludeSlowLines(placed, share, smaller, now);
+    plan = length.plan(paces(placed, share, now), smaller, plan).with(share, fragments);
+  }
+
+  private void excludeSlowLines(
+      List<? extends TimedWorker> workers, double share, long batches, double now) {
     // The run's length counts all workers, or it would grow with each that waits, and call it back.
     RoundPlan ofAll =
-        RoundPlan.free(placed.stream().map(w -> pace(w).withBatch(share)).toList(), smaller);
-    links
-        .tooSlow(placed, ofAll, now)
+        RoundPlan.free(workers.stream().map(w -> pace(w).withBatch(share)).toList(), batches);
+    workers.stream()
+        .filter(worker -> paceToPlan(worker, now).known())
+        .min(Comparator.comparingDouble(worker -> paceToPlan(worker, now).step()))
+        .map(fastest -> links.tooSlow(workers, fastest, ofAll, now))
+        .orElse(Map.of())
         .forEach((worker, wait) -> {
           if (pace(worker).mayWait()) {
             excluded.put(worker, wait);
           }
         });
-    plan = length.plan(paces(placed, share, now), smaller, plan).with(share, fragments);
   }
 
   /** The usable workers for which the run has a place. The others are excluded. */

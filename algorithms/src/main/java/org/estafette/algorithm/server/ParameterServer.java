@@ -611,9 +611,13 @@ public final class ParameterServer implements Server {
     Map<PeerId, Transfer> times = new TreeMap<>();
     for (KnownWorker w : workers.all()) {
       LinkPlan link = workers.roster.link(w);
-      // The plan of a worker that follows the others says nothing about its own link.
-      if (w.live() && link != null && !w.link().follows()) {
-        times.put(w.id(), w.timings.codec.exchange(link));
+      if (w.live() && link != null) {
+        // A worker that follows has the others' plan, but its own link has room for float32.
+        times.put(
+            w.id(),
+            w.link().follows()
+                ? new Transfer(Float.SIZE, workers.roster.plan().fastestStep())
+                : w.timings.codec.exchange(link));
       }
     }
     return new ExchangeTimes(workers.roster.plan().fastestStep(), times);

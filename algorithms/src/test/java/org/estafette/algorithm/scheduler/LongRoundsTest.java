@@ -115,6 +115,15 @@ final class LongRoundsTest {
   }
 
   @Test
+  void aWorkerThatWaitsShouldReturnIfTheFastestIsOfNoUse() {
+    exchange(60, 10);
+    near.suspect = true;
+    exchange(60, 10);
+
+    assertThat(roster.review(far, 0)).isNull();
+  }
+
+  @Test
   void aFineTuneShouldNeitherTakeLongRoundsNorWaitForTheirSake() {
     roster = roster(false);
 

@@ -50,6 +50,8 @@ final class CrowdRules {
   /** Accumulation leaves the fastest worker at least so many steps. */
   private static final double ENOUGH_STEPS = 2000;
 
+  private static final double ENDLESS_TOKENS_PER_PARAMETER = 2000;
+
   private static final String ACCUMULATE = "model.accumulate";
   private static final String STEP_SECONDS = "workers.step-seconds";
 
@@ -127,11 +129,11 @@ final class CrowdRules {
               .naming(Draft::workers),
           Rule.replace(
                   STEP_SECONDS,
-                  run -> hasTooManySteps(run) && run.isGiven(STEP_SECONDS),
+                  CrowdRules::hasTooManySteps,
                   run -> accumulated(run) * Double.parseDouble(run.text(STEP_SECONDS)),
-                  "a step has %s of the batches whose time was given")
+                  "a step has %s batches, and takes as long as all of them")
               .naming(CrowdRules::accumulated),
-          Rule.compute(
+          Rule.replace(
               ACCUMULATE,
               CrowdRules::hasTooManySteps,
               CrowdRules::accumulated,
@@ -143,7 +145,8 @@ final class CrowdRules {
   private static boolean hasTooManySteps(Draft run) {
     return run.isNew()
         && Tuning.isOn(run)
-        && run.isOpen(ACCUMULATE)
+        && !run.isSet(ACCUMULATE)
+        && run.hasDefault(ACCUMULATE)
         && run.isOpen(WEIGHT)
         && run.hasDefault("epochs")
         && !isScript(run)
@@ -151,7 +154,16 @@ final class CrowdRules {
         && !TuningRules.isFineTuning(run)
         && !RewardRules.hasRewards(run)
         && suits(run)
-        && accumulated(run) >= FAR_BELOW;
+        && accumulated(run) >= FAR_BELOW
+        && !isEndless(run);
+  }
+
+  /** A run with far more tokens than its model can use is meant to be stopped by hand. */
+  private static boolean isEndless(Draft run) {
+    // Two layers have about 24 times the square of their width.
+    double parameters =
+        run.isFromScratch() ? run.model().parameters() : 24 * Math.pow(RateRules.width(run), 2);
+    return run.values().get(RunKeys.TOKENS) > ENDLESS_TOKENS_PER_PARAMETER * parameters;
   }
 
   /** The batches that make a step of about the best size. */

@@ -294,4 +294,27 @@ final class TuningTest {
         .noneMatch(line -> line.toString().startsWith("inner.rate"));
     assertThat(Tuning.choices(with("tuning=off").settings())).isEmpty();
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "model.batch=2, 2400000, 18",
+    "model.batch=16, 2400000, 1",
+    "model.batch=2, 200000, 1",
+    "model.batch=2, 1000000000, 1",
+    "model.batch=2 model.accumulate=1, 2400000, 1",
+    "model.batch=2 tuning=off, 2400000, 1"
+  })
+  void aBatchFarBelowTheBestShouldBeAccumulatedUnlessThatIsForbidden(
+      String settings, long tokens, int batches) {
+    RunConfig run =
+        with(
+            ("workers.count=1 model.context=32 workers.step-seconds=0.5 tokens="
+                    + tokens
+                    + " "
+                    + settings)
+                .split(" "));
+
+    assertThat(run.model().stepBatch() / run.model().batch()).isEqualTo(batches);
+    assertThat(run.workers().stepSeconds()).isEqualTo(0.5 * batches);
+  }
 }
