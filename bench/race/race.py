@@ -37,7 +37,7 @@ ROUND_STEPS = (6, 8, 12, 24, 48)
 """With fewer than 6, the others would wait for the slowest machine's only step."""
 OUTER_RATES = (0.5, 0.7, 1.0, 1.4, 2.0, 2.8)
 OUTER_MOMENTA = (0.0, 0.3, 0.5, 0.7, 0.9)
-LONG_ROUNDS = (12, 24, 36, 48, 60, 100, 150, 200, 300)
+LONG_ROUNDS = (6, 8, 12, 24, 36, 48, 60, 100, 150, 200, 300)
 """For shaped lines, where one fragment travels in each round."""
 FRAGMENTS = (1, 2, 4, 7)
 """Seven of the model's largest tensor make the whole."""

@@ -31,6 +31,12 @@ final class SharedLines {
   /** Transfers that end within so many seconds end together, since only rounding parts them. */
   private static final double SAME_MOMENT = 1e-9;
 
+  /** Each begin and end changes the rates of all streams, which is slow among more than so many. */
+  private static final int MANY_STREAMS = 256;
+
+  /** Among many streams, the rates hold for this share of the mean time that they have left. */
+  private static final double SHARE_HELD = 0.03;
+
   /**
    * Bytes on their way.
    *
@@ -96,6 +102,10 @@ final class SharedLines {
 
   private double countedAt;
   private boolean shared = true;
+
+  /** Until this time, no stream ends, and a new one waits. */
+  private double heldUntil;
+
   private double nextEnd = Double.POSITIVE_INFINITY;
 
   SharedLines(SimulationPlan.Lines plan) {
@@ -144,8 +154,13 @@ final class SharedLines {
         transfer.ended().run();
         return;
       }
-      countUntil(now);
       stream = new Stream(pair, up, down);
+      if (shared && now < heldUntil) {
+        stream.endsAt = Double.POSITIVE_INFINITY;
+        nextEnd = heldUntil;
+      } else {
+        countUntil(now);
+      }
       stream.bytesLeft = (double) transfer.bytes();
       streams.put(pair, stream);
     }
@@ -258,6 +273,15 @@ final class SharedLines {
       } else {
         direction.streams.forEach(stream -> fix(stream, offer.rate()));
       }
+    }
+    heldUntil = countedAt;
+    if (streams.size() > MANY_STREAMS) {
+      double left = 0;
+      for (Stream stream : streams.values()) {
+        left += stream.endsAt - countedAt;
+      }
+      heldUntil += SHARE_HELD * left / streams.size();
+      nextEnd = Math.max(nextEnd, heldUntil);
     }
     shared = true;
   }

@@ -72,6 +72,27 @@ final class SharedLinesTest {
   }
 
   @Test
+  void aThousandTransfersShouldEndInFewMomentsAndNearlyAsSoonAsTheLinesAllow() {
+    Traffic t = new Traffic(Line.UNLIMITED, Collections.nCopies(32, new Line(1e4, 1e6)), false);
+    long most = 0;
+    for (int from = 0; from < 32; from++) {
+      long sent = 0;
+      for (int other = 1; other < 32; other++) {
+        long bytes = 1000 + 32L * other + from;
+        t.send(from + "+" + other, from, (from + other) % 32, bytes);
+        sent += bytes;
+      }
+      most = Math.max(most, sent);
+    }
+
+    Map<String, Double> ends = t.finish();
+
+    assertThat(ends).hasSize(32 * 31);
+    assertThat(ends.values().stream().distinct().count()).isLessThan(ends.size() / 2);
+    assertThat(Collections.max(ends.values()) / (most / 1e4)).isBetween(0.999, 1.03);
+  }
+
+  @Test
   void whatASlowReceiverLeavesShouldGoToTheOthers() {
     Traffic t =
         new Traffic(
@@ -119,7 +140,7 @@ final class SharedLinesTest {
 
   @Test
   void aCrowdShouldEndAsIfAllRatesRoseTogetherUntilTheirLinesAreFull() {
-    int machines = 256;
+    int machines = 128;
     SplittableRandom random = new SplittableRandom(7);
     double[] capacity = random.doubles(2 * machines, 10, 100).toArray();
     Traffic t =
@@ -133,7 +154,7 @@ final class SharedLinesTest {
     double[] left = new double[uses.length];
     for (int i = 0; i < uses.length; i++) {
       int from = i / 2;
-      int to = (from + 1 + 100 * (i % 2) + random.nextInt(100)) % machines;
+      int to = (from + 1 + 50 * (i % 2) + random.nextInt(50)) % machines;
       long bytes = 1000L * (1 + random.nextInt(3));
       uses[i] = new int[] {2 * from, 2 * to + 1};
       left[i] = (double) bytes;

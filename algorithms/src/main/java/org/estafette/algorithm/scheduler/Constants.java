@@ -287,10 +287,18 @@ public final class Constants {
   static final double USUAL_CYCLES = 100;
 
   /**
-   * Exchanges of the whole model in 2 bits that must fit into a run of long rounds. With 70,
-   * sixteen guests gain 6 % more from short rounds in one bit.
+   * Exchanges of the whole model in 2 bits that must fit into a run of long rounds. An estimate.
    */
   static final double FEWEST_CYCLES = 100;
+
+  /** Steps of a cycle beyond which the workers drift far apart. */
+  static final double LONG_CYCLE = 16;
+
+  /**
+   * Those exchanges, if they need a longer cycle. With 140, four and sixteen guests gain 5 and 9 %
+   * more from short rounds in one bit.
+   */
+  static final double FEWEST_LONG_CYCLES = 180;
 
   /** The share of a step from which a worker's copies are worth long rounds. An estimate. */
   static final double SHARE_OF_COPIES = 0.025;

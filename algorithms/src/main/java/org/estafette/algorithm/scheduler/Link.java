@@ -245,7 +245,11 @@ public final class Link {
       planShortRounds(run, SLACK);
       return;
     }
-    plan = choose(Levels.ofLongRounds(run, cycle, copies, round), step, _ -> FILL * round);
+    plan =
+        choose(
+            Levels.ofLongRounds(run, cycle, copies, round),
+            Math.min(SLACK * step, LEAST_LATE),
+            _ -> FILL * round);
   }
 
   /**
@@ -272,11 +276,13 @@ public final class Link {
   /**
    * An overlapped plan with the first of these levels whose bytes take at most their limit, or with
    * the last. It is null until an exchange and a step have been measured.
+   *
+   * @param guess the seconds that stand for a latency that is not known yet
    */
   private @Nullable LinkPlan choose(
-      List<Level> levels, double step, ToDoubleFunction<Level> limit) {
+      List<Level> levels, double guess, ToDoubleFunction<Level> limit) {
     Transfer known = times.usual;
-    if (known == null || !(step > 0)) {
+    if (known == null || !(guess > 0)) {
       return null;
     }
     for (int i = 0; ; i++) {
@@ -286,10 +292,10 @@ public final class Link {
       if (bits > known.bits() && !changes.mayRise(known) && !last) {
         continue;
       }
-      // A guess of a step's latency makes the worker try the next level, which costs little and
+      // A guess of the latency makes the worker try the next level, which costs little and
       // shows the truth. Beyond that level, a wrong guess could cost much.
       boolean isNext = last || levels.get(i + 1).perParameter() <= known.bits();
-      double fixed = isNext ? known.seconds() - bytes(known, step) : 0;
+      double fixed = isNext ? known.seconds() - bytes(known, guess) : 0;
       double bytes = (known.seconds() - fixed) * bits / known.bits();
       if (last || !(bytes > limit.applyAsDouble(level) * (bits == known.bits() ? MARGIN : 1))) {
         return new LinkPlan(level, fixed + bytes, true);

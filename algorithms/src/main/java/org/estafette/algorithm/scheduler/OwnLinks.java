@@ -6,8 +6,10 @@ import static org.estafette.algorithm.scheduler.Constants.COSTLY_SHARE;
 import static org.estafette.algorithm.scheduler.Constants.EARLY_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.FEWEST_BULKS;
 import static org.estafette.algorithm.scheduler.Constants.FEWEST_CYCLES;
+import static org.estafette.algorithm.scheduler.Constants.FEWEST_LONG_CYCLES;
 import static org.estafette.algorithm.scheduler.Constants.FILL;
 import static org.estafette.algorithm.scheduler.Constants.LEAST_LATE;
+import static org.estafette.algorithm.scheduler.Constants.LONG_CYCLE;
 import static org.estafette.algorithm.scheduler.Constants.MARGIN;
 import static org.estafette.algorithm.scheduler.Constants.SHORTEST_CYCLE;
 import static org.estafette.algorithm.scheduler.Constants.USUAL_CYCLES;
@@ -50,8 +52,7 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
     List<? extends TimedWorker> crowd =
         workers.stream().filter(w -> w.usable() && w.setAside() == null && w.speed() > 0).toList();
     double step = run.fastestStep();
-    double longestBulk =
-        step * Math.max(run.runSteps() / FEWEST_CYCLES, ofShortestCycle(run.runSteps()));
+    double longestBulk = step * ofLongestCycle(run.runSteps());
     boolean takesTurns =
         mayTakeTurns
             && crowd.size() > 1
@@ -82,6 +83,12 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
         .filter(Link::follows)
         .forEach(link -> link.follow(usual));
     return shareOf(crowd, Link::takesTurns) >= COSTLY_SHARE ? usual.level().fragments() : 1;
+  }
+
+  /** The most steps of a {@link Link#bulk} with which long rounds beat short ones. */
+  private static double ofLongestCycle(double runSteps) {
+    double usual = Math.min(FILL * LONG_CYCLE, runSteps / FEWEST_CYCLES);
+    return Math.max(Math.max(ofShortestCycle(runSteps), usual), runSteps / FEWEST_LONG_CYCLES);
   }
 
   /**

@@ -54,7 +54,7 @@ final class LongRoundsTest {
     "2000, 2.5, 4, 8",
     "2000, 5, 2, 8",
     "2000, 10, 2, 16",
-    "8000, 60, 2, 32",
+    "12000, 60, 2, 32",
     "100, 0.3, 8, 4"
   })
   void aSlowerLineShouldGetFewerBitsAndThenSmallerFragments(

@@ -22,7 +22,13 @@ record BatchAndRate(int batch, int level) {
 
   /** The settings of one optimizer, which has the weight decay that tuning gives a crowd. */
   Map<String, String> alone() {
-    return Map.of("inner.rate", Double.toString(rate()), "inner.weight-decay", "0.03");
+    return Map.of(
+        "inner.rate",
+        Double.toString(rate()),
+        "inner.weight-decay",
+        "0.03",
+        "model.accumulate",
+        "1");
   }
 
   /** The next rates, with this batch. */

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 record LinkCase(Crowd crowd, Line line, Workload work, boolean guests) {
 
   static final Crowd FOUR = new Crowd("four", List.of(1.0, 0.77, 0.38, 0.17));
-  static final Crowd SIXTEEN =
-      new Crowd("sixteen", IntStream.range(0, 16).mapToObj(i -> Math.pow(8, -i / 15.0)).toList());
+  static final Crowd SIXTEEN = spread("sixteen", 16);
+  static final Crowd SIXTY_FOUR = spread("sixty-four", 64);
 
   /** The Mbit/s of a machine's line in its two directions. */
   record Line(int up, int down) {
@@ -22,11 +22,6 @@ record LinkCase(Crowd crowd, Line line, Workload work, boolean guests) {
     static final Line GIGABIT = new Line(1000, 1000);
     static final Line OFFICE = new Line(100, 100);
     static final Line HOME = new Line(20, 100);
-
-    /** The steps of the fastest machine in which a whole model goes up and comes down. */
-    double cost() {
-      return Workload.STANDS_FOR * Float.SIZE * (1e-6 / up + 1e-6 / down) / Workload.STEP_SECONDS;
-    }
 
     @Override
     public String toString() {
@@ -36,6 +31,34 @@ record LinkCase(Crowd crowd, Line line, Workload work, boolean guests) {
 
   LinkCase(Crowd crowd, Line line, Workload work) {
     this(crowd, line, work, false);
+  }
+
+  /** Speeds from 1 to 1/8, in equal ratios. */
+  private static Crowd spread(String name, int machines) {
+    return new Crowd(
+        name,
+        IntStream.range(0, machines).mapToObj(i -> Math.pow(8, -i / (machines - 1.0))).toList());
+  }
+
+  /** The steps of the fastest machine in which a whole model goes up and comes down. */
+  double cost() {
+    return Workload.STANDS_FOR
+        * Float.SIZE
+        * (1e-6 / line.up() + 1e-6 / line.down())
+        / work.stepSeconds();
+  }
+
+  /**
+   * The settings that leave only so many of the fastest machines. With equal work they keep the
+   * pace of the slowest, so they get the tokens that they can then compute in the same time.
+   */
+  Map<String, String> ofFastest(int machines) {
+    List<Double> speeds = crowd.speeds().subList(0, machines);
+    long steps = Math.round(machines * speeds.getLast() * work.steps());
+    return Map.of(
+        "workers.count", Integer.toString(machines),
+        "workers.speeds", speeds.toString(),
+        "tokens", Long.toString(steps * work.batch() * work.context()));
   }
 
   LinkCase asGuests() {

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LinkRuns implements AutoCloseable {
 
-  /** The share of the crowd's whole speed that it is first taken to gain. */
-  private static final double LIKELY_SHARE = 0.6;
+  /** A crowd is first taken to gain this power of its whole speed. */
+  private static final double LIKELY_POWER = 0.55;
 
   final String text;
 
@@ -65,6 +65,14 @@ final class LinkRuns implements AutoCloseable {
   Future<End> start(String name, Map<String, String> settings) {
     return started.computeIfAbsent(
         Map.copyOf(settings), own -> cores.submit(() -> keptOrNew(name, new TreeMap<>(own))));
+  }
+
+  /** The same for a crowd, with a method's settings on top of the defaults. */
+  Future<End> start(LinkCase links, Map<String, String> method, long seed) {
+    Map<String, String> settings = links.settings(text, seed);
+    settings.putAll(method);
+    return start(
+        links + (method.containsKey("strategy") ? ", " + method.get("strategy") : ""), settings);
   }
 
   private End keptOrNew(String name, SortedMap<String, String> settings) throws IOException {
@@ -97,9 +105,11 @@ final class LinkRuns implements AutoCloseable {
   }
 
   List<Long> seeds() {
-    return LongStream.rangeClosed(1, effort.quick() ? 1 : 3)
-        .mapToObj(i -> effort.seed() + i)
-        .toList();
+    return seeds(effort.quick() ? 1 : 3);
+  }
+
+  List<Long> seeds(int count) {
+    return LongStream.rangeClosed(1, count).mapToObj(i -> effort.seed() + i).toList();
   }
 
   Layout layout(LinkCase links) {
@@ -113,14 +123,9 @@ final class LinkRuns implements AutoCloseable {
 
   /** The lone machine's time to the loss of a run with that method, divided by the run's time. */
   double speedup(LinkCase links, Map<String, String> method, LoneMachine alone, long seed) {
-    Map<String, String> settings = links.settings(text, seed);
-    settings.putAll(method);
-    End run =
-        VirtualRun.await(
-            start(
-                links + (method.containsKey("strategy") ? ", " + method.get("strategy") : ""),
-                settings));
-    double likely = LIKELY_SHARE * links.crowd().totalSpeed();
+    End run = VirtualRun.await(start(links, method, seed));
+
+    double likely = Math.pow(links.crowd().totalSpeed(), LIKELY_POWER);
     return Double.isFinite(run.loss())
         ? alone.secondsTo(run.loss(), seed, likely) / run.seconds()
         : 0;

@@ -3,7 +3,6 @@ package org.estafette.lab.reproduce;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,30 +28,51 @@ final class LinkSpeedup implements LongExperiment {
 
   private static final double LEAST_SPEEDUP = 0.95;
   private static final double MOST_ERROR = 0.03;
+
+  /** The means of three seeds differ by up to this factor by chance. */
+  private static final double CHANCE = 1.05;
+
+  /** Steps of the fastest machine in runs that are too short to gain much. */
+  private static final List<Integer> SHORT_RUNS = List.of(60, 250);
+
   private static final List<Line> LINES = List.of(Line.HOME, Line.OFFICE, Line.GIGABIT);
 
   /** How the updates travel. */
   private enum Way {
     DEFAULT("the default"),
     RENTED("a rented coordinator"),
-    RIVAL(PublishedMethod.STREAMING_DILOCO.title);
+    SHORT("the default, against the same command alone"),
+    STREAMING(PublishedMethod.STREAMING_DILOCO),
+    EQUAL_WORK(PublishedMethod.DILOCO);
 
     final String title;
+    final @Nullable PublishedMethod rival;
 
     Way(String title) {
       this.title = title;
+      this.rival = null;
+    }
+
+    Way(PublishedMethod rival) {
+      this.title = rival.title;
+      this.rival = rival;
     }
 
     Map<String, String> settings(LinkCase links, LinkRuns runs, LoneMachine alone) {
       return switch (this) {
-        case DEFAULT -> Map.of();
+        case DEFAULT, SHORT -> Map.of();
         // It has a gigabit and no worker, so the fastest machine needs its own line too.
         case RENTED ->
             Map.of(
                 "simulation.lines.first-beside", "false",
                 "simulation.lines.coordinator-upload", "125000000",
                 "simulation.lines.coordinator-download", "125000000");
-        case RIVAL -> PublishedMethod.STREAMING_DILOCO.tune(links, runs, alone);
+        case STREAMING, EQUAL_WORK -> {
+          PublishedMethod method = Objects.requireNonNull(rival);
+          LinkCase office = new LinkCase(links.crowd(), Line.OFFICE, links.work());
+          Map<String, String> tuned = method.tune(office, runs, alone);
+          yield links.equals(office) ? tuned : method.retune(tuned, links, runs, alone);
+        }
       };
     }
   }
@@ -94,32 +114,33 @@ final class LinkSpeedup implements LongExperiment {
 
   @Override
   public ExperimentResult run(Effort effort, Progress progress) {
-    Workload usual = Workload.tiny(effort.quick() ? 250 : 1000);
+    Workload usual = effort.quick() ? Workload.tiny(250) : Workload.usual(2000);
     Map<Row, LinkRuns.Speedups> results = new LinkedHashMap<>();
     List<Claim> claims = new ArrayList<>();
     try (LinkRuns runs = new LinkRuns(text, effort, progress, folder)) {
-      Map<Workload, LoneMachine> alone = new HashMap<>();
+      LoneMachine tuned = LoneMachine.tuned(runs, usual);
       Map<Row, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
-      for (Row row : rows(usual, effort.quick())) {
-        LoneMachine lone =
-            alone.computeIfAbsent(row.links().work(), work -> LoneMachine.tuned(runs, work));
+      for (Row row : effort.quick() ? quickRows(usual) : rows(usual)) {
+        LinkCase links = row.links();
+        LoneMachine alone =
+            row.way() == Way.SHORT ? LoneMachine.untuned(runs, links.work()) : tuned;
+
         started.put(
             row,
             runs.measure(
-                row.links(),
-                () -> row.way().settings(row.links(), runs, lone),
-                lone,
-                runs.seeds()));
+                links, () -> row.way().settings(links, runs, alone), alone, seeds(links, runs)));
       }
       started.forEach((row, future) -> results.put(row, VirtualRun.await(future)));
       claims.add(neverWorse(results));
+      claims.add(fasterIsNeverSlower(results));
       if (!effort.quick()) {
         goals(usual)
             .forEach((row, goal) -> {
               double mean = mean(results, row);
               claims.add(Claim.ofGoal(row + ": " + goal, mean >= goal, "%.2f", mean));
             });
-        double error = Objects.requireNonNull(alone.get(usual)).error(runs.seeds());
+        claims.add(twiceEqualWork(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), results));
+        double error = tuned.error(runs.seeds());
         claims.add(
             Claim.ofGoal(
                 "interpolating the lone machine's time errs by less than 3 %",
@@ -129,42 +150,91 @@ final class LinkSpeedup implements LongExperiment {
     return new ExperimentResult(claims, List.of(table(results)), List.of(figure(usual, results)));
   }
 
-  private static Set<Row> rows(Workload usual, boolean quick) {
-    Set<Row> rows = new LinkedHashSet<>();
-    for (Crowd crowd : quick ? List.of(LinkCase.FOUR) : List.of(LinkCase.FOUR, LinkCase.SIXTEEN)) {
-      for (Line line : LINES.reversed()) {
-        LinkCase links = new LinkCase(crowd, line, usual);
-        rows.add(new Row(links, Way.DEFAULT));
-        rows.add(new Row(links.asGuests(), Way.DEFAULT));
-        if (!quick && crowd.equals(LinkCase.FOUR)) {
-          rows.add(new Row(links, Way.RIVAL));
-        }
-        if (!quick && line.equals(Line.HOME)) {
-          rows.add(new Row(links.asGuests(), Way.RENTED));
-        }
-      }
+  /** The largest crowd takes long, and the shortest runs are quick but depend much on chance. */
+  private static List<Long> seeds(LinkCase links, LinkRuns runs) {
+    if (links.crowd().equals(LinkCase.SIXTY_FOUR)) {
+      return runs.seeds(1);
     }
-    if (!quick) {
-      rows.add(new Row(longAtHome(), Way.DEFAULT));
-      rows.add(new Row(longAtHome().asGuests(), Way.DEFAULT));
-      rows.add(new Row(longAtHome().asGuests(), Way.RENTED));
+    return links.work().steps() == SHORT_RUNS.getFirst() ? runs.seeds(8) : runs.seeds();
+  }
+
+  private static Set<Row> quickRows(Workload usual) {
+    Set<Row> rows = new LinkedHashSet<>();
+    for (Line line : LINES.reversed()) {
+      LinkCase links = new LinkCase(LinkCase.FOUR, line, usual);
+      rows.add(new Row(links, Way.DEFAULT));
+      rows.add(new Row(links.asGuests(), Way.DEFAULT));
     }
     return rows;
   }
 
-  private static LinkCase longAtHome() {
-    return new LinkCase(LinkCase.FOUR, Line.HOME, Workload.tiny(8000));
+  private static Set<Row> rows(Workload usual) {
+    Set<Row> rows = quickRows(usual);
+    rows.add(new Row(new LinkCase(LinkCase.FOUR, Line.HOME, usual, true), Way.RENTED));
+    for (Line line : LINES.reversed()) {
+      rows.add(new Row(new LinkCase(LinkCase.FOUR, line, usual), Way.STREAMING));
+      rows.add(new Row(new LinkCase(LinkCase.SIXTEEN, line, usual), Way.DEFAULT));
+      rows.add(new Row(new LinkCase(LinkCase.SIXTY_FOUR, line, usual), Way.DEFAULT));
+    }
+    rows.add(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual, true), Way.DEFAULT));
+    rows.add(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.EQUAL_WORK));
+    for (int steps : SHORT_RUNS) {
+      for (Crowd crowd : List.of(LinkCase.FOUR, LinkCase.SIXTEEN)) {
+        for (Line line : LINES.reversed()) {
+          rows.add(new Row(new LinkCase(crowd, line, usual.withSteps(steps)), Way.SHORT));
+        }
+      }
+    }
+    return rows;
   }
 
   private static Map<Row, Double> goals(Workload usual) {
     Map<Row, Double> goals = new LinkedHashMap<>();
-    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.GIGABIT, usual), Way.DEFAULT), 1.71);
-    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual), Way.DEFAULT), 1.35);
-    goals.put(new Row(new LinkCase(LinkCase.FOUR, Line.HOME, usual), Way.DEFAULT), 1.07);
-    goals.put(new Row(longAtHome(), Way.DEFAULT), 1.35);
-    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.GIGABIT, usual), Way.DEFAULT), 2.68);
-    goals.put(new Row(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), Way.DEFAULT), 1.48);
+    BiConsumer<LinkCase, Double> goal =
+        (links, least) -> goals.put(new Row(links, Way.DEFAULT), least);
+    goal.accept(new LinkCase(LinkCase.FOUR, Line.GIGABIT, usual), 2.1);
+    goal.accept(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual), 2.0);
+    goal.accept(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual, true), 2.0);
+    goal.accept(new LinkCase(LinkCase.FOUR, Line.HOME, usual), 1.9);
+    goal.accept(new LinkCase(LinkCase.SIXTEEN, Line.GIGABIT, usual), 4.6);
+    goal.accept(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), 4.0);
+    goal.accept(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual, true), 3.0);
     return goals;
+  }
+
+  private static Claim twiceEqualWork(LinkCase links, Map<Row, LinkRuns.Speedups> results) {
+    double ours = mean(results, new Row(links, Way.DEFAULT));
+    double theirs = mean(results, new Row(links, Way.EQUAL_WORK));
+    return Claim.ofGoal(
+        links + ": twice the speedup of DiLoCo with equal work on its best subset",
+        ours >= 2 * theirs,
+        "%.2f against %.2f",
+        ours,
+        theirs);
+  }
+
+  private static Claim fasterIsNeverSlower(Map<Row, LinkRuns.Speedups> results) {
+    double most = 0;
+    Row worst = null;
+    for (Row row : results.keySet()) {
+      LinkCase links = row.links();
+      for (Line line : LINES.subList(0, LINES.indexOf(links.line()))) {
+        Row slower =
+            new Row(new LinkCase(links.crowd(), line, links.work(), links.guests()), row.way());
+        if (row.way() == Way.DEFAULT
+            && results.containsKey(slower)
+            && mean(results, slower) / mean(results, row) > most) {
+          most = mean(results, slower) / mean(results, row);
+          worst = slower;
+        }
+      }
+    }
+    return Claim.ofGoal(
+        "no line gains more than a faster one, beyond chance",
+        most <= CHANCE,
+        "at most %.2f times as much (%s)",
+        most,
+        Objects.requireNonNull(worst));
   }
 
   private static double mean(Map<Row, LinkRuns.Speedups> results, Row row) {
@@ -174,11 +244,11 @@ final class LinkSpeedup implements LongExperiment {
   private static Claim neverWorse(Map<Row, LinkRuns.Speedups> results) {
     Row worst =
         results.keySet().stream()
-            .filter(row -> row.way() == Way.DEFAULT)
+            .filter(row -> row.way().rival == null)
             .min(Comparator.comparingDouble(row -> mean(results, row)))
             .orElseThrow();
     return Claim.ofGoal(
-        "the default has at least " + LEAST_SPEEDUP + ", also if all are guests",
+        "the default has at least " + LEAST_SPEEDUP + ", also among guests and in short runs",
         mean(results, worst) >= LEAST_SPEEDUP,
         "at worst %.2f (%s)",
         mean(results, worst),
@@ -189,6 +259,7 @@ final class LinkSpeedup implements LongExperiment {
     List<List<Object>> rows = new ArrayList<>();
     results.forEach((row, speedups) -> {
       LinkCase links = row.links();
+      PublishedMethod rival = row.way().rival;
       rows.add(
           List.of(
               links.crowd().name(),
@@ -198,9 +269,7 @@ final class LinkSpeedup implements LongExperiment {
               row.way().title,
               speedups.mean(),
               speedups.toString(),
-              row.way() == Way.RIVAL
-                  ? PublishedMethod.STREAMING_DILOCO.describe(links, speedups.settings())
-                  : ""));
+              rival == null ? "" : rival.describe(links, speedups.settings())));
     });
     return new Table(
         "links",
@@ -218,30 +287,32 @@ final class LinkSpeedup implements LongExperiment {
   }
 
   private static Figure figure(Workload usual, Map<Row, LinkRuns.Speedups> results) {
-    List<Double> megabits = LINES.stream().map(line -> (double) line.up()).toList();
     List<Series> curves = new ArrayList<>();
     BiConsumer<String, Function<Line, Row>> draw =
         (name, row) -> {
-          if (results.containsKey(row.apply(Line.HOME))) {
+          List<Line> lines =
+              LINES.stream().filter(line -> results.containsKey(row.apply(line))).toList();
+          if (!lines.isEmpty()) {
             curves.add(
                 new Series(
                     name,
-                    megabits,
-                    LINES.stream().map(line -> mean(results, row.apply(line))).toList()));
+                    lines.stream().map(line -> (double) line.up()).toList(),
+                    lines.stream().map(line -> mean(results, row.apply(line))).toList()));
           }
         };
-    for (Crowd crowd : List.of(LinkCase.SIXTEEN, LinkCase.FOUR)) {
+    for (Crowd crowd : List.of(LinkCase.SIXTY_FOUR, LinkCase.SIXTEEN, LinkCase.FOUR)) {
       draw.accept(crowd.name(), line -> new Row(new LinkCase(crowd, line, usual), Way.DEFAULT));
-      draw.accept(
-          crowd.name() + " as guests",
-          line -> new Row(new LinkCase(crowd, line, usual, true), Way.DEFAULT));
+      for (Way way : List.of(Way.STREAMING, Way.EQUAL_WORK)) {
+        draw.accept(
+            crowd.name() + ", " + way.title,
+            line -> new Row(new LinkCase(crowd, line, usual), way));
+      }
     }
-    draw.accept(
-        "four, " + Way.RIVAL.title,
-        line -> new Row(new LinkCase(LinkCase.FOUR, line, usual), Way.RIVAL));
     return new Figure(
         "A tiny GPT on simulated machines",
-        "Mbit/s of each upload, scaled to 150M parameters and steps of 0.4 s",
+        "Mbit/s of each upload, scaled to 150M parameters and steps of "
+            + usual.stepSeconds()
+            + " s",
         "speedup over the fastest",
         true,
         true,

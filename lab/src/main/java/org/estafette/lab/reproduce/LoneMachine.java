@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.function.IntToDoubleFunction;
 import org.estafette.lab.reproduce.TimeAlone.End;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The time that the fastest machine needs alone for a loss. Each length is a run with its own whole
@@ -21,40 +22,43 @@ final class LoneMachine {
 
   private static final int LONGEST = 10;
 
+  private static final int LONGEST_SEARCH = 4;
+
   private final LinkRuns runs;
   private final Workload work;
-  private final IntFunction<BatchAndRate> setting;
-  private final int longest;
+  private final IntFunction<@Nullable BatchAndRate> setting;
+
   private final NavigableSet<Integer> used = new ConcurrentSkipListSet<>();
 
   /**
-   * @param longest the last length that is run. A lower loss than it reaches gets its time, which
-   *     understates the speedup
-   * @param setting for each length
+   * @param setting for each length; null for the defaults, with the crowd's batch
    */
-  LoneMachine(LinkRuns runs, Workload work, int longest, IntFunction<BatchAndRate> setting) {
-    this.longest = longest;
+  private LoneMachine(LinkRuns runs, Workload work, IntFunction<@Nullable BatchAndRate> setting) {
     this.runs = runs;
     this.work = work;
     this.setting = setting;
   }
 
-  /** One whose batch and rate are searched anew whenever the length has doubled. */
+  /** One whose batch and rate are searched anew whenever the length has doubled, up to fourfold. */
   static LoneMachine tuned(LinkRuns runs, Workload work) {
     return new LoneMachine(
-        runs, work, LONGEST, length -> best(runs, work, Math.ceilDiv(length, 2) * 2));
+        runs,
+        work,
+        length -> best(runs, work, Math.min(LONGEST_SEARCH, Math.ceilDiv(length, 2) * 2)));
   }
 
-  private static BatchAndRate best(LinkRuns runs, Workload work, int length) {
-    BatchAndRate from =
-        length == 0
-            ? new BatchAndRate(2 * work.batch(), -1)
-            : best(runs, work, length - 2 * Integer.signum(length));
-    return search(runs, work, length, from);
+  /** One that runs the crowd's own command, with other tokens. */
+  static LoneMachine untuned(LinkRuns runs, Workload work) {
+    return new LoneMachine(runs, work, _ -> null);
   }
 
   /** The best setting for that length, on the seed for searches. */
-  static BatchAndRate search(LinkRuns runs, Workload work, int length, BatchAndRate from) {
+  private static BatchAndRate best(LinkRuns runs, Workload work, int length) {
+    BatchAndRate from =
+        length == 0
+            ? new BatchAndRate(Math.max(8, work.batch()), -1)
+            : best(runs, work, length - 2 * Integer.signum(length));
+
     return from.search(
         BatchAndRate::otherRatesAndBatches,
         tried -> run(runs, work, length, tried, runs.tuningSeed()),
@@ -62,14 +66,20 @@ final class LoneMachine {
   }
 
   private static Future<End> run(
-      LinkRuns runs, Workload work, int length, BatchAndRate setting, long seed) {
+      LinkRuns runs, Workload work, int length, @Nullable BatchAndRate setting, long seed) {
     double sequences = Math.pow(TimeAlone.FACTOR, length) * work.steps() * work.batch();
-    long steps = Math.max(1, Math.round(sequences / setting.batch()));
-    Map<String, String> all =
-        work.settings(Crowd.equal(1), runs.text, seed, setting.batch(), steps * setting.batch());
-    all.putAll(setting.alone());
+    int batch = setting == null ? work.batch() : setting.batch();
+    long steps = Math.max(1, Math.round(sequences / batch));
+    Map<String, String> all = work.settings(Crowd.equal(1), runs.text, seed, batch, steps * batch);
+    all.putAll(setting == null ? Map.of() : setting.alone());
     return runs.start(
-        String.format(Locale.ROOT, "one machine, %s, %,d steps of %s", work, steps, setting), all);
+        String.format(
+            Locale.ROOT,
+            "one machine, %s, %,d steps of %s",
+            work,
+            steps,
+            setting == null ? "the defaults" : setting),
+        all);
   }
 
   private End run(int length, long seed) {
@@ -84,7 +94,7 @@ final class LoneMachine {
    */
   double secondsTo(double loss, long seed, double likely) {
     int length = (int) Math.round(Math.log(likely) / Math.log(TimeAlone.FACTOR));
-    while (length < longest && run(length, seed).loss() > loss) {
+    while (length < LONGEST && run(length, seed).loss() > loss) {
       length++;
     }
     while (length > SHORTEST && run(length - 1, seed).loss() <= loss) {

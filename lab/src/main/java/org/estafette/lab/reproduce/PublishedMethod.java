@@ -6,16 +6,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.estafette.memory.Layout;
 
 /**
- * A published method for poor links. Each gets Muon, all shards, and steps by speed, so that only
- * the exchange differs from ours. The papers sum their updates by an all-reduce, for which a server
- * with an unlimited line stands here. Its rounds, rates and momentum are tuned.
+ * A published method for poor links. Each gets Muon and all shards, so that only the exchange
+ * differs from ours. DiLoCo gives equal work to as many of the fastest machines as suits it best,
+ * and the others give steps by speed. The papers sum their updates by an all-reduce, for which a
+ * server with an unlimited line stands here. Its rounds, rates and momentum are tuned.
  */
 enum PublishedMethod {
-  DILOCO("DiLoCo", 1, Map.of("strategy", "sync", "outer.rule", "nesterov")),
+  DILOCO("DiLoCo", 2, Map.of("strategy", "sync", "outer.rule", "nesterov")),
   DELAYED_NESTEROV(
       "delayed Nesterov with DyLU",
       1,
@@ -51,9 +54,17 @@ enum PublishedMethod {
   HELOCO("HeLoCo", 1, Map.of("strategy", "async", "outer.rule", HeLoCo.class.getName()));
 
   private static final String ROUND = "local-steps.count";
+  private static final String MACHINES = "workers.count";
 
   /** A setting, its values in order, and the index at which the search begins. */
-  private record Axis(String key, List<? extends Number> values, int first) {}
+  private record Axis(String key, List<? extends Number> values, int first) {
+    Map<String, String> at(int index, LinkCase links) {
+      Number value = values.get(index);
+      return key.equals(MACHINES)
+          ? links.ofFastest(value.intValue())
+          : Map.of(key, value.toString());
+    }
+  }
 
   final String title;
 
@@ -71,10 +82,15 @@ enum PublishedMethod {
 
   private List<Axis> axes(LinkCase links) {
     List<Integer> rounds = List.of(1, 2, 4, 8, 15, 30, 60, 120, 240, 480, 960);
-    int first = (int) rounds.stream().filter(steps -> steps < round * links.line().cost()).count();
+    int first = (int) rounds.stream().filter(steps -> steps < round * links.cost()).count();
     int workers = links.crowd().speeds().size();
     List<Axis> axes = new ArrayList<>();
     axes.add(new Axis(ROUND, rounds, Math.min(first, rounds.size() - 1)));
+    if (this == DILOCO) {
+      List<Integer> subsets =
+          IntStream.iterate(workers, n -> n > 1, n -> 2 * n / 3).sorted().boxed().toList();
+      axes.add(new Axis(MACHINES, subsets, subsets.size() / 2));
+    }
     if (this == SPARSE_LOCO) {
       axes.add(new Axis("exchange.share", List.of(1 / 32.0, 1 / 8.0, 1 / 4.0), 1));
     }
@@ -110,7 +126,9 @@ enum PublishedMethod {
                 "simulation.lines.coordinator-download",
                 "0"));
     settings.putAll(own);
-    if ("sync".equals(own.get("strategy"))) {
+    if (this == DILOCO) {
+      settings.put("local-steps.schedule", "fixed");
+    } else if ("sync".equals(own.get("strategy"))) {
       // Only this schedule gives synchronous workers steps by speed.
       settings.putAll(Map.of("local-steps.schedule", "by-cost", "local-steps.share", "1"));
     }
@@ -126,8 +144,43 @@ enum PublishedMethod {
   Map<String, String> tune(LinkCase links, LinkRuns runs, LoneMachine alone) {
     List<Axis> axes = axes(links);
     Map<String, String> best = fixed(() -> runs.layout(links));
-    axes.forEach(axis -> best.put(axis.key(), axis.values().get(axis.first()).toString()));
-    double most = runs.speedup(links, best, alone, runs.tuningSeed());
+    axes.forEach(axis -> best.putAll(axis.at(axis.first(), links)));
+    return search(axes, best, links, bySpeedup(links, runs, alone));
+  }
+
+  /** Takes the settings that were tuned on another line, and searches only the round anew. */
+  Map<String, String> retune(
+      Map<String, String> tuned, LinkCase links, LinkRuns runs, LoneMachine alone) {
+    Axis round = axes(links).getFirst();
+    Map<String, String> first = new HashMap<>(tuned);
+    first.putAll(round.at(round.first(), links));
+    return search(List.of(round), first, links, bySpeedup(links, runs, alone));
+  }
+
+  /** Takes the settings that were tuned on another model, and searches only the inner rate anew. */
+  Map<String, String> withBestRate(Map<String, String> tuned, LinkCase links, LinkRuns runs) {
+    Axis rate = axes(links).getLast();
+    Map<String, String> first = new HashMap<>(tuned);
+    first.putAll(rate.at(rate.first(), links));
+    return search(
+        List.of(rate),
+        first,
+        links,
+        settings -> -VirtualRun.await(runs.start(links, settings, runs.tuningSeed())).loss());
+  }
+
+  private static ToDoubleFunction<Map<String, String>> bySpeedup(
+      LinkCase links, LinkRuns runs, LoneMachine alone) {
+    return settings -> runs.speedup(links, settings, alone, runs.tuningSeed());
+  }
+
+  private static Map<String, String> search(
+      List<Axis> axes,
+      Map<String, String> first,
+      LinkCase links,
+      ToDoubleFunction<Map<String, String>> merit) {
+    Map<String, String> best = new HashMap<>(first);
+    double most = merit.applyAsDouble(best);
     for (Axis axis : axes) {
       int at = axis.first();
       for (int direction : List.of(1, -1)) {
@@ -135,10 +188,10 @@ enum PublishedMethod {
             at == i - direction && i >= 0 && i < axis.values().size();
             i += direction) {
           Map<String, String> tried = new HashMap<>(best);
-          tried.put(axis.key(), axis.values().get(i).toString());
-          double speedup = runs.speedup(links, tried, alone, runs.tuningSeed());
-          if (speedup > most) {
-            most = speedup;
+          tried.putAll(axis.at(i, links));
+          double value = merit.applyAsDouble(tried);
+          if (value > most) {
+            most = value;
             at = i;
             best.putAll(tried);
           }

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigUtil;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +186,8 @@ final class DirectExchangeTest {
 
     /** The codecs hold back the last few of about a hundred rounds. */
     void assertHasEveryPushOnce() {
-      assertThat(moved).allSatisfy(share -> assertThat(share).isBetween(0.94, 1.035));
+      assertThat(Collections.min(moved)).isGreaterThan(0.94);
+      assertThat(Collections.max(moved)).isLessThan(1.035);
     }
   }
 
@@ -334,6 +336,19 @@ final class DirectExchangeTest {
     assertThat(members.steps("worker-15")).isGreaterThan(6000 / 16 * 3 / 4);
     assertThat(members.seconds()).isLessThan(guests.seconds() / 2);
     assertThat(guests.notes()).doesNotContain("exchange their updates directly");
+  }
+
+  @Test
+  void theStragglersOfALargeCrowdShouldNotDriveTheOthersOut() throws Exception {
+    List<Double> speeds = IntStream.range(0, 64).mapToObj(i -> Math.pow(8, -i / 63.0)).toList();
+    Outcome run =
+        run(
+            LONG_ROUNDS
+                + "workers.count=64 model.batch=16 tokens=120000 @upload=125e6 @download=125e6"
+                + " @coordinator-upload=125e6 @coordinator-download=125e6 workers.speeds="
+                + speeds.toString().replace(" ", ""));
+
+    assertThat(run.notes()).contains(DIRECTLY).doesNotContain("cannot keep up");
   }
 
   @Test

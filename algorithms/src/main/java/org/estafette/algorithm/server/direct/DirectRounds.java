@@ -74,6 +74,9 @@ public final class DirectRounds {
    */
   static final int MOST_WAIT = 4;
 
+  /** A group of up to so many members has few stragglers in a round. */
+  private static final int SMALL_GROUP = 16;
+
   /** A sum is at most so many times as long as all that went into the latest exchanges. */
   private static final double LONGEST_SUM = 4;
 
@@ -305,6 +308,15 @@ public final class DirectRounds {
             > 1;
   }
 
+  /**
+   * Whether a round of so many workers gets an exchange of its own. On a fast line, a large crowd's
+   * stragglers would otherwise have so many that the others count as silent within one step.
+   */
+  public boolean isWorthAnExchange(int workers) {
+    int members = group.members().size();
+    return members <= SMALL_GROUP || workers * MOST_WAIT >= members;
+  }
+
   /** Whether an exchange can bring the worker its answer. */
   public boolean canAnswer(PeerId worker) {
     return isMember(worker) && cuts.containsKey(worker);
@@ -452,10 +464,11 @@ public final class DirectRounds {
   }
 
   /**
-   * A member's own timeout has passed. Until an exchange has been timed, that is the only limit.
+   * A member has been answered twice, as when its own timeout has passed. Until an exchange has
+   * been timed, that is the only limit.
    */
-  public void askedAgain() {
-    overdue |= plan.latest() == null;
+  public void askedAgain(double now) {
+    overdue |= plan.latest() == null && running != null && now > running.beganAt + slack;
   }
 
   /**

@@ -142,7 +142,7 @@ final class DirectRoute implements Route {
   /**
    * Takes over an answer that has to wait, and says whether it is one.
    *
-   * @param endsRound whether the server has just ended a round
+   * @param endsRound whether the server has just ended a round that gets an exchange
    */
   private boolean holds(Answer answer, boolean endsRound) {
     GlobalModel message = answer.model();
@@ -171,7 +171,7 @@ final class DirectRoute implements Route {
         if (first.model().assignment() == null && answer.model().assignment() != null) {
           held.set(i, answer.waiting());
         } else {
-          rounds.askedAgain();
+          rounds.askedAgain(latest);
           answer.model().discard();
         }
         return true;
@@ -264,7 +264,8 @@ final class DirectRoute implements Route {
     }
     regroup(now, effects);
     List<Answer> due = new ArrayList<>(answers);
-    due.removeIf(answer -> holds(answer, endsRound));
+    boolean exchanges = endsRound && rounds.isWorthAnExchange(answers.size() + queued.size());
+    due.removeIf(answer -> holds(answer, exchanges));
     due.replaceAll(this::between);
     return due;
   }

@@ -118,6 +118,14 @@ final class CrowdRules {
                   "a worker that would slow down the others' learning waits")
               .detail());
 
+  /** Unlike tuning's choices, this one outlasts a resume with other settings, as a batch does. */
+  static final Rule ACCUMULATION =
+      Rule.replace(
+          ACCUMULATE,
+          CrowdRules::hasTooManySteps,
+          CrowdRules::accumulated,
+          "a run of this length learns more from larger steps; model.accumulate = 1 forbids them");
+
   /** These come before the rates, which depend on the size of a step. */
   static final List<Rule> BATCH =
       List.of(
@@ -133,12 +141,7 @@ final class CrowdRules {
                   run -> accumulated(run) * Double.parseDouble(run.text(STEP_SECONDS)),
                   "a step has %s batches, and takes as long as all of them")
               .naming(CrowdRules::accumulated),
-          Rule.replace(
-              ACCUMULATE,
-              CrowdRules::hasTooManySteps,
-              CrowdRules::accumulated,
-              "a run of this length learns more from larger steps; model.accumulate = 1 forbids"
-                  + " them"));
+          ACCUMULATION);
 
   private CrowdRules() {}
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.section.RunKeys;
@@ -52,11 +53,13 @@ public final class Tuning {
 
   private static List<Setting> listed(Settings settings) {
     Draft run = new Draft(Situation.NEW_RUN, settings);
-    return TuningRules.ALL.stream()
+    return Stream.concat(
+            Stream.of(CrowdRules.ACCUMULATION),
+            TuningRules.ALL.stream().filter(rule -> rule.kind() == Reason.Kind.TUNING))
         .flatMap(rule ->
             settings
                 .in(rule.key())
-                .filter(s -> s.is(Reason.Kind.TUNING) && rule.reasonIn(run).equals(s.reason())))
+                .filter(s -> s.is(rule.kind()) && rule.reasonIn(run).equals(s.reason())))
         .toList();
   }
 

@@ -86,7 +86,8 @@ public record ExchangeSection(
           "exchange.step-ahead",
           1,
           Range.within(0, 1),
-          "Share of what it has not sent yet that a worker adds to the server's parameters.");
+          "Share of what it has not sent yet that a worker adds to the server's parameters. In long"
+              + " rounds, it adds all.");
   private static final Option<Boolean> ON_DEVICE =
       Option.flag(
           "exchange.on-device", false, "Compress on the node's first device, if that is a GPU.");

@@ -53,7 +53,8 @@ public record ModelSection(
               "model.accumulate",
               1,
               Range.atLeast(1),
-              "Batches whose gradients make up one local step.")
+              "Batches whose gradients make up one local step. Unless you set it, a long run from"
+                  + " scratch raises it if its batch is far too small.")
           .in(Scope.ADJUSTABLE);
   public static final Option<Integer> CONTEXT =
       Option.integer(

@@ -316,5 +316,8 @@ final class TuningTest {
 
     assertThat(run.model().stepBatch() / run.model().batch()).isEqualTo(batches);
     assertThat(run.workers().stepSeconds()).isEqualTo(0.5 * batches);
+    assertThat(Tuning.unusualChoices(run.settings()))
+        .filteredOn(choice -> choice.key().equals("model.accumulate"))
+        .hasSize(batches > 1 ? 1 : 0);
   }
 }
