@@ -38,6 +38,7 @@ public final class SpeedupTables {
 
   private static final String DEFAULT = "the default";
   private static final String RENTED = "a rented coordinator";
+  private static final String SHORT = "the default, against the same command alone";
   private static final String HOME = "20 and 100";
 
   /** A mean, and the lowest and highest of its seeds. */
@@ -86,6 +87,7 @@ public final class SpeedupTables {
           case "other-jobs" -> otherJobs();
           case "methods" -> methods();
           case "homes" -> homes();
+          case "short-runs" -> shortRuns();
           default ->
               throw new IllegalArgumentException(
                   "table " + name + " (expected one that SpeedupTables knows)");
@@ -97,9 +99,9 @@ public final class SpeedupTables {
   }
 
   /** The machines, their lines and their steps in each case of the experiment on lines. */
-  private List<List<String>> cases() {
+  private List<List<String>> cases(String method) {
     return rows("docs/results/links/tables.md").stream()
-        .filter(row -> row.get(4).equals(DEFAULT))
+        .filter(row -> row.get(4).equals(method))
         .map(row -> List.of(row.get(0), row.get(1), row.get(3)))
         .distinct()
         .sorted(Comparator.comparing(List::getFirst))
@@ -141,14 +143,14 @@ public final class SpeedupTables {
             "as members",
             "as guests",
             "with a rented coordinator"));
-    cases().forEach(of -> rows.add(row(of, byRoute(of))));
+    cases(DEFAULT).forEach(of -> rows.add(row(of, byRoute(of))));
     return rows;
   }
 
   private List<List<String>> homes() {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("steps of the fastest", "a mesh VPN", "a tunnel", "a rented coordinator"));
-    for (List<String> of : cases()) {
+    for (List<String> of : cases(DEFAULT)) {
       if (of.subList(0, 2).equals(List.of("four", HOME))) {
         rows.add(row(of, byRoute(of)).subList(2, 6));
       }
@@ -157,19 +159,25 @@ public final class SpeedupTables {
   }
 
   private List<List<String>> methods() {
+    List<String> methods =
+        List.of(DEFAULT, PublishedMethod.STREAMING_DILOCO.title, PublishedMethod.DILOCO.title);
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("machines", "Mbit/s", "steps", "the default", "Streaming DiLoCo"));
-
-    for (List<String> of : cases()) {
-      rows.add(
-          row(
-              of,
-              Stream.of(
-                      onLines(of, "members", DEFAULT),
-                      onLines(of, "members", PublishedMethod.STREAMING_DILOCO.title))
-                  .map(speedup -> speedup.map(Speedup::toString).orElse(""))));
+    rows.add(Stream.concat(Stream.of("machines", "Mbit/s", "steps"), methods.stream()).toList());
+    for (List<String> of : cases(DEFAULT)) {
+      rows.add(row(of, methods.stream().map(method -> ofMembers(of, method))));
     }
     return rows;
+  }
+
+  private List<List<String>> shortRuns() {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("machines", "Mbit/s", "steps", "against the same command alone"));
+    cases(SHORT).forEach(of -> rows.add(row(of, Stream.of(ofMembers(of, SHORT)))));
+    return rows;
+  }
+
+  private String ofMembers(List<String> of, String method) {
+    return onLines(of, "members", method).map(Speedup::toString).orElse("");
   }
 
   private List<List<String>> otherJobs() {
@@ -213,7 +221,7 @@ public final class SpeedupTables {
     rows.add(
         List.of(
             script + " that divides its batches", four + ", on loopback", race("race").judged()));
-    rows.add(List.of("the same", "the same, 100 Mbit/s", race("race-240").judged()));
+    rows.add(List.of("the same", "the same, 100 Mbit/s", race("race-30").judged()));
     return rows;
   }
 

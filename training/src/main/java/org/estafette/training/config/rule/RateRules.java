@@ -38,7 +38,13 @@ final class RateRules {
   /**
    * Fitted to the best rates of GPTs of up to 0.4 million parameters, in runs of up to 8,000 steps.
    */
-  private static final double STEPS_AT_FULL_RATE = 400;
+  private static final double STEPS_AT_FULL_RATE = 150;
+
+  /**
+   * The same for models up to {@link #MUON_WIDTH} wide. At twice that width, it raises the loss of
+   * four machines by 0.01.
+   */
+  private static final double STEPS_AT_FULL_RATE_IF_NARROW = 400;
 
   private static final double LEAST_SHARE_OF_RATE = 1 / 3.0;
 
@@ -170,7 +176,10 @@ final class RateRules {
     double steps =
         run.values().get(RunKeys.TOKENS)
             / (TuningRules.stepTokens(run) * CrowdRules.effectiveWorkers(run));
-    return Math.clamp(Math.cbrt(STEPS_AT_FULL_RATE / steps), LEAST_SHARE_OF_RATE, 1);
+    int width = width(run);
+    double full =
+        width > 0 && width <= MUON_WIDTH ? STEPS_AT_FULL_RATE_IF_NARROW : STEPS_AT_FULL_RATE;
+    return Math.clamp(Math.cbrt(full / steps), LEAST_SHARE_OF_RATE, 1);
   }
 
   /** That of a model without a config.json; 0 if it does not tell. */
