@@ -150,12 +150,18 @@ final class LinkSpeedup implements LongExperiment {
     return new ExperimentResult(claims, List.of(table(results)), List.of(figure(usual, results)));
   }
 
-  /** The largest crowd takes long, and the shortest runs are quick but depend much on chance. */
+  /**
+   * Large crowds take long, so they get one seed where no goal is set. The shortest runs are quick,
+   * but depend much on chance.
+   */
   private static List<Long> seeds(LinkCase links, LinkRuns runs) {
-    if (links.crowd().equals(LinkCase.SIXTY_FOUR)) {
-      return runs.seeds(1);
+    if (SHORT_RUNS.contains(links.work().steps())) {
+      return links.work().steps() == SHORT_RUNS.getFirst() ? runs.seeds(8) : runs.seeds();
     }
-    return links.work().steps() == SHORT_RUNS.getFirst() ? runs.seeds(8) : runs.seeds();
+    boolean large =
+        links.crowd().equals(LinkCase.SIXTY_FOUR)
+            || (links.crowd().equals(LinkCase.SIXTEEN) && links.line().equals(Line.HOME));
+    return large ? runs.seeds(1) : runs.seeds();
   }
 
   private static Set<Row> quickRows(Workload usual) {

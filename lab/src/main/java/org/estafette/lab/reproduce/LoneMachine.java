@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
@@ -28,7 +30,8 @@ final class LoneMachine {
   private final Workload work;
   private final IntFunction<@Nullable BatchAndRate> setting;
 
-  private final NavigableSet<Integer> used = new ConcurrentSkipListSet<>();
+  /** The lengths that each seed has needed. */
+  private final Map<Long, NavigableSet<Integer>> used = new ConcurrentHashMap<>();
 
   /**
    * @param setting for each length; null for the defaults, with the crowd's batch
@@ -83,7 +86,7 @@ final class LoneMachine {
   }
 
   private End run(int length, long seed) {
-    used.add(length);
+    used.computeIfAbsent(seed, _ -> new ConcurrentSkipListSet<>()).add(length);
     return VirtualRun.await(run(runs, work, length, setting.apply(length), seed));
   }
 
@@ -118,8 +121,10 @@ final class LoneMachine {
     IntToDoubleFunction loss =
         length ->
             seeds.stream().mapToDouble(seed -> run(length, seed).loss()).average().orElseThrow();
+    // The longest runs have only the first seed, and would take long for the others.
+    NavigableSet<Integer> lengths = Objects.requireNonNull(used.get(seeds.getLast()));
     double most = 0;
-    for (int length = used.first() + 1; length < used.last(); length++) {
+    for (int length = lengths.first() + 1; length < lengths.last(); length++) {
       double predicted =
           Baseline.between(
               1 / TimeAlone.FACTOR,
