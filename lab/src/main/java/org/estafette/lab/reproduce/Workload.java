@@ -68,9 +68,6 @@ record Workload(int layers, int width, int context, int batch, int steps, double
     own.put("model.context", Integer.toString(context));
     own.put("tokens", Long.toString(sequences * context));
     own.put("workers.step-seconds", Double.toString(stepSeconds * ofStep / batch));
-    // The largest model takes hours on a core, so the built-in engine uses a GPU if there is one.
-    own.put("engine", "java");
-    own.put("device", "auto");
     own.put("compute.precision", width >= WIDE ? "auto" : "float32");
     return crowd.settings(text, seed, ofStep, sequences, own);
   }
