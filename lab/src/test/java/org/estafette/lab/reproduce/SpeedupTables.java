@@ -55,7 +55,9 @@ public final class SpeedupTables {
 
     @Override
     public String toString() {
-      return String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", mean, least, most);
+      return least == most
+          ? String.format(Locale.ROOT, "%.2f", mean)
+          : String.format(Locale.ROOT, "%.2f (%.2f to %.2f)", mean, least, most);
     }
   }
 
