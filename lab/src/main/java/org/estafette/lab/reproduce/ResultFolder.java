@@ -16,8 +16,8 @@ import org.estafette.training.record.ChartImage;
 
 /**
  * Writes the results of an experiment into a folder: a CSV file for each table, {@code tables.md},
- * {@code verdict.md}, {@code verdict.json}, {@code figures.html} and, if its axes are linear, the
- * first figure as {@code figure.svg}.
+ * {@code verdict.md}, {@code verdict.json}, {@code figures.html} and, if both axes have the same
+ * scale, the first figure as {@code figure.svg}.
  */
 public final class ResultFolder {
   private ResultFolder() {}

@@ -39,6 +39,9 @@ public final class ChartImage {
       if (all.getMin() % 1 == 0 && all.getMax() % 1 == 0 && all.getSum() % 1 == 0) {
         step = Math.max(1, step); // There is no half of a machine.
       }
+      if (log && all.getMax() - all.getMin() > 2) {
+        step = Math.max(1, step); // Whole powers of two have short labels.
+      }
       long first = all.getCount() == 0 ? 0 : (long) Math.floor(all.getMin() / step);
       return new Scale(
           first, Math.max(first + 1, (long) Math.ceil(all.getMax() / step)), step, log);
@@ -146,6 +149,11 @@ public final class ChartImage {
   }
 
   private void line(List<String> points, String colour, int width, String dashes) {
+    if (points.size() == 1) {
+      // A line through one point would be invisible.
+      svg.append("<circle r='4' transform='translate(" + points.getFirst() + ")' fill='" + colour)
+          .append("'/>\n");
+    }
     svg.append("<polyline points='" + String.join(" ", points) + "' fill='none' stroke='" + colour)
         .append(dashes.isEmpty() ? "" : "' stroke-dasharray='" + dashes)
         .append("' stroke-width='" + width + "'/>\n");
