@@ -1,7 +1,6 @@
 package org.estafette.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
 import static org.estafette.algorithm.scheduler.Constants.MOST_WEIGHT;
 
 import java.util.ArrayList;
@@ -84,7 +83,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>Each update is weighed with the ρ of its own moment, and a weight that has been applied cannot
  * be taken back when ρ rises. So the lowest ρ among the updates in flight is the one that holds.
- * The invariant takes all updates for equally long, so it excepts one that dwarfs the others.
  */
 final class StableCrowdsTest {
   private static final int DIMENSION = 64;
@@ -153,18 +151,7 @@ final class StableCrowdsTest {
   }
 
   /** An update that is in flight from one moment until just before another. */
-  private record Flight(long from, long to, int steps, double weight, double agreement) {
-    /** Whether it is long, and has more than twice the steps of all that are in flight with it. */
-    boolean dwarfs(List<Flight> all) {
-      return steps > MOST_STEPS
-          && steps
-              > 2
-                  * all.stream()
-                      .filter(other -> !equals(other) && other.from < to && from < other.to)
-                      .mapToInt(Flight::steps)
-                      .sum();
-    }
-  }
+  private record Flight(long from, long to, double weight, double agreement) {}
 
   /** The left side of the invariant, and Σw. */
   private record Load(double squaredLength, double weight) {}
@@ -249,10 +236,6 @@ final class StableCrowdsTest {
     Load highest() {
       Map<Long, List<Flight>> changes = new TreeMap<>();
       for (Flight flight : flights) {
-        if (flight.dwarfs(flights)) {
-          assertThat(flight.weight()).isLessThan(1 + ROUNDING);
-          continue;
-        }
         changes.computeIfAbsent(flight.from(), _ -> new ArrayList<>()).add(flight);
         changes.computeIfAbsent(flight.to(), _ -> new ArrayList<>()).add(flight);
       }
@@ -349,7 +332,6 @@ final class StableCrowdsTest {
             new Flight(
                 Objects.requireNonNull(assigned.get(a.header().sender())).decision(),
                 decisions,
-                a.report().steps(),
                 a.weight(),
                 agreementOf(Schedulers.weighting(server))));
       }
@@ -466,7 +448,7 @@ final class StableCrowdsTest {
         decisions++;
         double rho = agreementOf(scheduler.weighting());
         for (double length : lengths.values()) {
-          flights.add(new Flight(decisions, decisions + 1, 1, length / lengths.size(), rho));
+          flights.add(new Flight(decisions, decisions + 1, length / lengths.size(), rho));
         }
       }
     }

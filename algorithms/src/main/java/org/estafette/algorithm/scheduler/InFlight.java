@@ -10,9 +10,13 @@ public final class InFlight {
   private double sum;
   private double squares;
 
+  /** Whether another push has been weighed without leaving this round the greater part. */
+  boolean outweighed;
+
   /** Gives the round that a worker has just begun its relative weight. */
   public static void begin(ScheduledWorker worker, double own, ScheduledWorkers workers) {
     worker.inFlight().set(own, 0, 0);
+    worker.inFlight().outweighed = false;
     double sum = 0;
     double squares = 0;
     for (ScheduledWorker other : workers.all()) {

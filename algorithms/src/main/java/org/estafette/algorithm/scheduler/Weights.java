@@ -171,6 +171,7 @@ public final class Weights implements Weighting {
     discountIfLate(sender, workers, plan, now);
     int longest = 1;
     double squares = 0;
+    leaveRoomForMajority(sender, workers);
     for (ScheduledWorker worker : workers.all()) {
       if (worker.active()) {
         longest = Math.max(longest, worker.round().steps());
@@ -186,6 +187,34 @@ public final class Weights implements Weighting {
   }
 
   /**
+   * If a long round will get its {@link #majority}, the other rounds in flight divide the rest by
+   * their steps, so that all weights together keep their bound.
+   */
+  private static void leaveRoomForMajority(ScheduledWorker sender, ScheduledWorkers workers) {
+    ScheduledWorker longest = sender;
+    double steps = 0;
+    for (ScheduledWorker worker : workers.all()) {
+      if (worker == sender || worker.training()) {
+        steps += worker.round().steps();
+        longest = worker.round().steps() > longest.round().steps() ? worker : longest;
+      }
+    }
+    double share = majority(longest, workers);
+    double rest = (1 - share) / (steps - longest.round().steps());
+    for (ScheduledWorker worker : workers.all()) {
+      if ((share == 0 || worker != longest) && (worker == sender || worker.training())) {
+        InFlight flight = worker.inFlight();
+        // A weight cannot be taken back, so no round gains a majority when others end unfinished.
+        flight.outweighed = true;
+        if (share > 0) {
+          // The agreement divides a relative weight by at least this root.
+          flight.lowerTo(rest * worker.round().steps() * Math.sqrt(flight.squares()));
+        }
+      }
+    }
+  }
+
+  /**
    * A long round's share of all steps that were taken or begun meanwhile, if it has twice as many
    * as all others; otherwise 0. Without this, it would leave room for workers who came only for a
    * step or two.
@@ -197,7 +226,8 @@ public final class Weights implements Weighting {
       others += worker != sender && worker.training() ? worker.round().steps() : 0;
     }
     double share = round.work().batches() / (round.work().batches() + others);
-    return round.steps() > MOST_STEPS && share > 2 / 3.0 && !sender.suspect() ? share : 0;
+    boolean eligible = !sender.suspect() && !sender.inFlight().outweighed;
+    return round.steps() > MOST_STEPS && share > 2 / 3.0 && eligible ? share : 0;
   }
 
   @Override
@@ -270,7 +300,8 @@ public final class Weights implements Weighting {
     List<List<Double>> flights =
         workers.all().stream()
             .map(ScheduledWorker::inFlight)
-            .map(flight -> List.of(flight.own(), flight.sum(), flight.squares()))
+            .map(flight ->
+                List.of(flight.own(), flight.sum(), flight.squares(), flight.outweighed ? 1.0 : 0))
             .toList();
     return new State(agreement.state(), flights);
   }
@@ -283,6 +314,8 @@ public final class Weights implements Weighting {
     for (ScheduledWorker worker : workers.all()) {
       List<Double> flight = saved.claims().get(next++);
       worker.inFlight().set(flight.get(0), flight.get(1), flight.get(2));
+      // Simulations that 0.8.0 has saved lack the fourth number.
+      worker.inFlight().outweighed = flight.size() > 3 && flight.get(3) > 0;
     }
   }
 }

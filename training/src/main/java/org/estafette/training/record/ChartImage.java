@@ -36,11 +36,10 @@ public final class ChartImage {
       double rough = (all.getMax() > all.getMin() ? all.getMax() - all.getMin() : 1) / 8;
       double unit = Math.pow(10, Math.floor(Math.log10(rough)));
       double step = unit * (rough <= unit ? 1 : rough <= 2 * unit ? 2 : rough <= 5 * unit ? 5 : 10);
-      if (all.getMin() % 1 == 0 && all.getMax() % 1 == 0 && all.getSum() % 1 == 0) {
-        step = Math.max(1, step); // There is no half of a machine.
-      }
-      if (log && all.getMax() - all.getMin() > 2) {
-        step = Math.max(1, step); // Whole powers of two have short labels.
+      boolean counts = all.getMin() % 1 == 0 && all.getMax() % 1 == 0 && all.getSum() % 1 == 0;
+      // There is no half of a machine, and only whole powers of two have short labels.
+      if (counts || (log && all.getMax() - all.getMin() > 2)) {
+        step = Math.max(1, step);
       }
       long first = all.getCount() == 0 ? 0 : (long) Math.floor(all.getMin() / step);
       return new Scale(

@@ -41,8 +41,8 @@ final class RateRules {
   private static final double STEPS_AT_FULL_RATE = 150;
 
   /**
-   * The same for models up to {@link #MUON_WIDTH} wide. At twice that width, it raises the loss of
-   * four machines by 0.01.
+   * Models up to {@link #MUON_WIDTH} wide keep their full rate for this many steps. A model twice
+   * as wide would end with a loss that is higher by 0.01.
    */
   private static final double STEPS_AT_FULL_RATE_IF_NARROW = 400;
 
