@@ -1,5 +1,7 @@
 package org.estafette.algorithm.scheduler;
 
+import java.util.List;
+
 /**
  * A round's relative weight, and the highest totals of the relative weights that were in flight
  * with it. Dividing by these totals keeps a bound on all pushes that are in flight at any one
@@ -13,10 +15,14 @@ public final class InFlight {
   /** Whether another push has been weighed without leaving this round the greater part. */
   boolean outweighed;
 
+  /** The highest weight that a much longer round of another worker leaves for this one. */
+  double room = 1;
+
   /** Gives the round that a worker has just begun its relative weight. */
   public static void begin(ScheduledWorker worker, double own, ScheduledWorkers workers) {
     worker.inFlight().set(own, 0, 0);
     worker.inFlight().outweighed = false;
+    worker.inFlight().room = 1;
     double sum = 0;
     double squares = 0;
     for (ScheduledWorker other : workers.all()) {
@@ -41,6 +47,19 @@ public final class InFlight {
     own = relative;
     sum = total;
     squares = totalOfSquares;
+  }
+
+  List<Double> state() {
+    return List.of(own, sum, squares, outweighed ? 1.0 : 0, room);
+  }
+
+  void restore(List<Double> state) {
+    set(state.get(0), state.get(1), state.get(2));
+    // Simulations that 0.8.0 has saved have only the first three numbers.
+    if (state.size() > 3) {
+      outweighed = state.get(3) > 0;
+      room = state.get(4);
+    }
   }
 
   /** False for a round that a former server has assigned. */

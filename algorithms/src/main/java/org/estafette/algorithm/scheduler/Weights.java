@@ -180,9 +180,8 @@ public final class Weights implements Weighting {
     }
     InFlight flight = sender.inFlight();
     double tokensOfStep = report.tokens() / (report.steps() * round.share());
-    return Math.max(
-            agreement.weight(flight.own(), flight.sum(), flight.squares()),
-            majority(sender, workers))
+    double agreed = agreement.weight(flight.own(), flight.sum(), flight.squares());
+    return Math.max(Math.min(agreed, flight.room), majority(sender, workers))
         * outerRate(squares * tokensOfStep, longest * plan.fragments(), plan);
   }
 
@@ -207,8 +206,7 @@ public final class Weights implements Weighting {
         // A weight cannot be taken back, so no round gains a majority when others end unfinished.
         flight.outweighed = true;
         if (share > 0) {
-          // The agreement divides a relative weight by at least this root.
-          flight.lowerTo(rest * worker.round().steps() * Math.sqrt(flight.squares()));
+          flight.room = Math.min(flight.room, rest * worker.round().steps());
         }
       }
     }
@@ -300,8 +298,7 @@ public final class Weights implements Weighting {
     List<List<Double>> flights =
         workers.all().stream()
             .map(ScheduledWorker::inFlight)
-            .map(flight ->
-                List.of(flight.own(), flight.sum(), flight.squares(), flight.outweighed ? 1.0 : 0))
+            .map(InFlight::state)
             .toList();
     return new State(agreement.state(), flights);
   }
@@ -312,10 +309,7 @@ public final class Weights implements Weighting {
 
     int next = 0;
     for (ScheduledWorker worker : workers.all()) {
-      List<Double> flight = saved.claims().get(next++);
-      worker.inFlight().set(flight.get(0), flight.get(1), flight.get(2));
-      // Simulations that 0.8.0 has saved lack the fourth number.
-      worker.inFlight().outweighed = flight.size() > 3 && flight.get(3) > 0;
+      worker.inFlight().restore(saved.claims().get(next++));
     }
   }
 }
