@@ -32,7 +32,7 @@ _NETWORKS = itertools.count()
 # directory. The process keeps these mounts alive.
 _BOOT = """
 set -e
-mount -t tmpfs tmpfs /dev/shm
+[ "$2" = shared ] || mount -t tmpfs tmpfs /dev/shm
 mount -t tmpfs tmpfs "${1%/*}"
 mkdir "$1"
 mount --no-canonicalize --bind . "$1"
@@ -193,12 +193,14 @@ class Network:
     def add(
         self, name: str, *, behind_router: bool = False, link: Link | None = None,
         models: bool = False, core: int | None = None, memory: int | None = None,
+        shared_shm: bool = False,
     ) -> Machine:
         """The n-th machine, or its router, has the address 10.77.0.n.
 
         models: whether it has this computer's Hugging Face cache. No machine reaches the hub.
         core: the only core that it computes on.
         memory: the bytes that all its processes may use together.
+        shared_shm: whether it has this computer's /dev/shm, like a container with --ipc=host.
         """
         number = len(self._machines) + 1
         router = self._add_namespace(f"{number}-router") if behind_router else None
@@ -210,7 +212,8 @@ class Network:
         (disk / "home").mkdir(parents=True)
         for jdks in filter(Path.exists, [Path.home() / ".sdkman", Path.home() / ".jdks"]):
             (disk / "home" / jdks.name).symlink_to(jdks)
-        boot = ["unshare", "--mount", "--uts", "sh", "-c", _BOOT, "sh", str(disk)]
+        boot = ["unshare", "--mount", "--uts", "sh", "-c", _BOOT, "sh", str(disk),
+                "shared" if shared_shm else "own"]
         # `ip netns exec` hides the control groups, from which a program learns its limit.
         enter = ["nsenter", f"--net=/run/netns/{own.name}"] if memory else own.prefix()
         holder = self._start_helper([*enter, *boot], disk)

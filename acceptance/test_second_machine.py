@@ -208,3 +208,13 @@ def test_a_node_takes_the_way_that_works(network: Network, invited: bool) -> Non
         node.signal(signal.SIGTERM)
     if not invited:
         assert "1248" in run.doctor(vpn, 0)
+
+
+@pytest.mark.nightly
+@pytest.mark.scalar_kernels
+def test_a_node_that_shares_memory_but_not_the_network_joins_as_a_member(network: Network) -> None:
+    a, b = network.add("a", shared_shm=True), network.add("b", shared_shm=True)
+    run = Run(a, "--invite", "--members")
+    node = b.start(*run.join, "--workers", 1)
+    run.until_pushed(node)
+    assert route(node) == "UDP"

@@ -6,17 +6,20 @@ import org.estafette.platform.Machine;
 import org.estafette.platform.Platform;
 
 /**
- * Identifies a running media driver by the kernel's boot id and the device and inode of the
- * driver's control file. The device distinguishes containers that share a kernel but not /dev/shm;
- * the inode changes when the driver is restarted.
+ * Identifies a running media driver by the kernel's boot id, the network namespace, and the device
+ * and inode of the driver's control file. The device distinguishes containers that share a kernel
+ * but not /dev/shm, and the inode changes when the driver is restarted. The namespace counts
+ * because a driver opens the UDP ports of all its clients, and can bind only addresses of its own
+ * network.
  */
 final class HostIdentity {
   private static final Machine MACHINE = Platform.current().machine();
+  private static final String NETWORK = MACHINE.instanceOf(Path.of("/proc/self/ns/net"));
 
   private HostIdentity() {}
 
   static String of(Path controlFile) {
-    return MACHINE.boot() + ":" + MACHINE.instanceOf(controlFile);
+    return MACHINE.boot() + ":" + NETWORK + ":" + MACHINE.instanceOf(controlFile);
   }
 
   /**
