@@ -7,9 +7,11 @@ import com.typesafe.config.ConfigValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.estafette.algorithm.method.Scope;
 import org.estafette.training.config.ConfigReader;
 
 /** Writes docs/configuration.md from the reference configuration: {@code dev/docs}. */
@@ -35,9 +37,7 @@ public final class ConfigurationDoc {
 
         The default is what `estafette train` uses when nothing is set. [Tuning](tuning.md) chooses some of these values, here for two workers and the default model. The published [recipes](tuning.md#recipes) start from the value after "untuned" instead.
 
-        "[…]" is the range; "For …" lists the methods that use an option, with their own defaults in parentheses. Keys that choose a method also accept [your own class](bring-your-own.md).
-
-        The column "node" says what a [node that joins](cluster.md#a-nodes-own-settings) may set. A key without an entry is the run's, and only the coordinator sets it. The machine's keys say "own": a node never takes them from its coordinator. "may" means that a node can replace the run's value, and "own data" that it can do so for data that it brings. With "copy", it can name its copy of the run's file.
+        "[…]" is the range; "For …" lists the methods that use an option, with their own defaults in parentheses. Keys that choose a method also accept [your own class](bring-your-own.md). The coordinator sets all keys, except [those that a node may set](#what-a-node-may-set).
         """);
     ConfigObject root = ConfigReader.reference().getObject("estafette");
     table(out, "", root);
@@ -58,23 +58,22 @@ public final class ConfigurationDoc {
         }
       }
     }
+    scopes(out, root);
     return out.toString();
   }
 
   private static void table(StringBuilder out, String prefix, ConfigObject object) {
-    out.append("\n| key | default | node | |\n|---|---|---|---|\n");
+    out.append("\n| key | default | meaning |\n|---|---|---|\n");
     rows(out, prefix, object);
   }
 
   /** A row for each key, those of inner sections after the others. */
   private static void rows(StringBuilder out, String prefix, ConfigObject object) {
     for (Map.Entry<String, ConfigValue> e : sorted(object)) {
-      boolean leaf = !(e.getValue() instanceof ConfigObject inner) || inner.isEmpty();
-      if (leaf && !e.getKey().matches("(partition-)?options")) {
+      if (hasRow(e)) {
         String key = prefix + e.getKey();
         out.append("| `").append(key).append("` | ");
         out.append(used(key, e.getValue())).append(" | ");
-        out.append(onNode(key)).append("| ");
         out.append(comment(e.getValue())).append(" |\n");
       }
     }
@@ -85,7 +84,7 @@ public final class ConfigurationDoc {
       if (e.getValue() instanceof ConfigObject inner && !inner.isEmpty()) {
         String comment = comment(inner);
         if (!comment.isEmpty()) {
-          out.append("| **").append(prefix).append(e.getKey()).append("** | | | ");
+          out.append("| **").append(prefix).append(e.getKey()).append("** | | ");
           out.append(comment).append(" |\n");
         }
         rows(out, prefix + e.getKey() + ".", inner);
@@ -93,14 +92,45 @@ public final class ConfigurationDoc {
     }
   }
 
-  private static String onNode(String key) {
-    return switch (Reference.scope(key)) {
-      case RUN -> "";
-      case ADJUSTABLE -> "may ";
-      case OWN_DATA -> "own data ";
-      case FILE -> "copy ";
-      case MACHINE -> "own ";
-    };
+  /** Whether an entry is a key, and neither a section nor the place for a user's own options. */
+  private static boolean hasRow(Map.Entry<String, ConfigValue> entry) {
+    boolean leaf = !(entry.getValue() instanceof ConfigObject inner) || inner.isEmpty();
+    return leaf && !entry.getKey().matches("(partition-)?options");
+  }
+
+  private static void scopes(StringBuilder out, ConfigObject root) {
+    out.append("\n## What a node may set\n\n| a node that joins | keys |\n|---|---|\n");
+    for (Scope scope : Scope.values()) {
+      String right =
+          switch (scope) {
+            case RUN -> "";
+            case ADJUSTABLE -> "may replace the run's value";
+            case OWN_DATA -> "may replace the run's value for data of its own";
+            case FILE -> "may name its copy of the run's file";
+            case MACHINE -> "decides alone, and never takes the coordinator's value";
+          };
+      if (!right.isEmpty()) {
+        String keys = String.join("`, `", keysOf(scope, "", root));
+        out.append("| ").append(right).append(" | `").append(keys).append("` |\n");
+      }
+    }
+  }
+
+  /** The keys with that scope. A section in which all keys have it is named as a whole. */
+  private static List<String> keysOf(Scope scope, String prefix, ConfigObject object) {
+    List<String> keys = new ArrayList<>();
+    for (Map.Entry<String, ConfigValue> e : sorted(object)) {
+      String key = prefix + e.getKey();
+      if (e.getValue() instanceof ConfigObject inner && !inner.isEmpty()) {
+        boolean whole =
+            inner.toConfig().entrySet().stream()
+                .allMatch(leaf -> Reference.scope(key + "." + leaf.getKey()) == scope);
+        keys.addAll(whole ? List.of(key + ".*") : keysOf(scope, key + ".", inner));
+      } else if (hasRow(e) && Reference.scope(key) == scope) {
+        keys.add(key);
+      }
+    }
+    return keys;
   }
 
   /** What a run without settings uses, and what an untuned one gets if that differs. */

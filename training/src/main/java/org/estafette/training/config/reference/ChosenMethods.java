@@ -31,7 +31,10 @@ public final class ChosenMethods {
     return namesClass(methods) ? all : moved(all, "data.options.path", "data.path");
   }
 
-  /** The other spelling of a method's option, which wins. */
+  /**
+   * The name of a method's option in the section for users' classes, such as {@code
+   * data.options.cache} for {@code data.cache}. If both are set, this name wins.
+   */
   public static String asOption(String key) {
     return key.replaceFirst("\\.([^.]+)$", ".options.$1");
   }
@@ -54,7 +57,7 @@ public final class ChosenMethods {
         .orElse(List.of());
   }
 
-  /** Whether a class of the user's reads the data, which may be each node's own. */
+  /** Whether a class of the user's reads the data. Each node may then have its own data. */
   public static boolean namesClass(Config config) {
     return MethodKind.DATA.methods().find(Reference.chosen(MethodKind.DATA, config)).isEmpty();
   }

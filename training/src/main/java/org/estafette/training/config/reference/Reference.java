@@ -22,7 +22,7 @@ import org.estafette.training.config.setting.Settings;
  * methods.
  */
 public final class Reference {
-  /** By the names of the chosen methods. A run asks for its defaults hundreds of times. */
+  /** Cached by the names of the chosen methods, as a run asks for them hundreds of times. */
   private static final Map<List<String>, Config> DEFAULTS = new ConcurrentHashMap<>();
 
   private static final Map<List<String>, Config> ALL_DEFAULTS = new ConcurrentHashMap<>();
@@ -61,7 +61,7 @@ public final class Reference {
     return DEFAULTS.computeIfAbsent(methods(all), Reference::defaultsOf);
   }
 
-  /** The same, and the reference for all other keys. */
+  /** The chosen methods' own defaults, and the reference's default for every other key. */
   public static Config allDefaults(Config given) {
     return ALL_DEFAULTS.computeIfAbsent(methods(given), _ -> defaults(given).withFallback(CONFIG));
   }
@@ -143,7 +143,7 @@ public final class Reference {
     return (most ? "Not for " : "For ") + String.join(", ", most ? others : users) + ".";
   }
 
-  /** The name of the method that a configuration has, or else of the default one. */
+  /** The name of the method of that kind that a configuration chooses, or of the default one. */
   static String chosen(MethodKind<?> kind, Config config) {
     String path = Settings.ROOT + kind.key();
     Config from = config.hasPath(path) ? config : CONFIG;

@@ -19,9 +19,9 @@ public final class UnknownKeyCheck {
   private UnknownKeyCheck() {}
 
   /**
-   * Checks all keys.
+   * Suggests the nearest known key for each unknown one.
    *
-   * @param own as the user wrote it
+   * @param own the configuration as the user wrote it, without defaults
    * @throws ConfigException naming each unknown key, where it was set, and the nearest known one
    */
   public static void check(Config own) {
@@ -29,7 +29,7 @@ public final class UnknownKeyCheck {
   }
 
   /**
-   * @param advice for an unknown key, given the known ones
+   * @param advice gives the remedy for an unknown key, from that key and all known ones
    */
   public static void check(Config own, BiFunction<String, Set<String>, String> advice) {
     ConfigObject given = section(own);
