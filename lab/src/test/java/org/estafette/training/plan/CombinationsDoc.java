@@ -6,13 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Asks the planner about every pair of choices, and writes its answers: for users into the end of
@@ -43,50 +41,37 @@ public final class CombinationsDoc {
             Set.of(one, other), _ -> first ? Pairing.of(one, other) : Pairing.of(other, one));
   }
 
-  /** The page with the beginning of that one. */
+  /** Keeps the introduction of the former page, and writes the rest anew. */
   String page(String former) {
-    StringBuilder page =
-        new StringBuilder(former.substring(0, former.indexOf(MARK))).append(MARK).append("\n| |");
-    List<ChoiceExample> main = ChoiceExample.MAIN;
-    IntStream.rangeClosed(1, main.size()).forEach(n -> page.append(' ').append(n).append(" |"));
-    page.append("\n|---|").append("---|".repeat(main.size())).append('\n');
-    for (ChoiceExample row : main) {
-      page.append("| ").append(main.indexOf(row) + 1).append(' ').append(link(row)).append(" |");
-      main.forEach(column -> page.append(sign(pairing(row, column))).append(" |"));
-      page.append('\n');
-    }
-    main.forEach(example -> page.append(section(example)));
-    return page.toString();
-  }
-
-  private static String sign(Pairing pairing) {
-    return switch (pairing.verdict()) {
-      case ALTERNATIVES -> "";
-      case TOGETHER -> " ✓";
-      case WEAKENED -> " ~";
-      case REFUSED -> " ✗";
-    };
+    return former.substring(0, former.indexOf(MARK))
+        + MARK
+        + ChoiceExample.MAIN.stream().map(this::section).collect(Collectors.joining());
   }
 
   private String section(ChoiceExample example) {
-    Map<String, List<String>> byReason = new LinkedHashMap<>();
-    for (ChoiceExample other : ChoiceExample.ALL) {
-      Pairing pairing = pairing(example, other);
-      if (pairing.verdict() == Pairing.Verdict.REFUSED) {
-        byReason
-            .computeIfAbsent(pairing.about(example, other), _ -> new ArrayList<>())
-            .add(link(other));
-      }
-    }
-    if (byReason.isEmpty()) {
-      return "";
-    }
-    StringBuilder text =
-        new StringBuilder(
-            "\n## " + capital(example.name()) + "\n\n| refused with | because |\n|---|---|\n");
-    byReason.forEach((why, others) ->
-        text.append("| " + String.join(", ", others) + " | " + capital(why) + ". |\n"));
-    return text.toString();
+    List<ChoiceExample> features = ChoiceExample.MAIN;
+    List<ChoiceExample> settings =
+        ChoiceExample.ALL.stream().filter(other -> !features.contains(other)).toList();
+    String items =
+        item("Refused features", example, features, Pairing.Verdict.REFUSED)
+            + item("Refused settings", example, settings, Pairing.Verdict.REFUSED)
+            + item(
+                "Epochs become a number of tokens with",
+                example,
+                features,
+                Pairing.Verdict.WEAKENED);
+    return items.isEmpty() ? "" : "\n## " + capital(example.name()) + "\n\n" + items;
+  }
+
+  /** Lists those of the others that get this verdict together with the example; empty if none. */
+  private String item(
+      String label, ChoiceExample example, List<ChoiceExample> others, Pairing.Verdict verdict) {
+    String links =
+        others.stream()
+            .filter(other -> pairing(example, other).verdict() == verdict)
+            .map(CombinationsDoc::link)
+            .collect(Collectors.joining(", "));
+    return links.isEmpty() ? "" : "- " + label + ": " + links + ".\n";
   }
 
   private static String link(ChoiceExample example) {

@@ -8,19 +8,13 @@ import java.util.stream.Stream;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the planner says to a run with two choices.
  *
  * @param why it is refused; empty otherwise
- * @param refusal of a need; null if it is accepted, or refused for another reason
  */
-record Pairing(Verdict verdict, String why, @Nullable PlanRefusal refusal) {
-  Pairing(Verdict verdict, String why) {
-    this(verdict, why, null);
-  }
-
+record Pairing(Verdict verdict, String why) {
   enum Verdict {
     /** They are two values of one key. */
     ALTERNATIVES,
@@ -82,19 +76,10 @@ record Pairing(Verdict verdict, String why, @Nullable PlanRefusal refusal) {
               closest.of() == Objective.REWARDS
                   ? "rewards have a loss of their own"
                   : "only a loss that compares answers can learn from preferences")
-          : new Pairing(Verdict.REFUSED, closest.why(), closest);
+          : new Pairing(Verdict.REFUSED, closest.why());
     }
     boolean weakened = both.contains(FeedKind.EPOCHS) && plan.feed() != FeedKind.EPOCHS;
     return new Pairing(weakened ? Verdict.WEAKENED : Verdict.TOGETHER, "");
-  }
-
-  /** The half of the reason that is about the first of the two. */
-  String about(ChoiceExample own, ChoiceExample other) {
-    if (refusal == null) {
-      return why;
-    }
-    boolean lacks = refusal.of() == other.choice() || (refusal.other() == own.choice());
-    return lacks ? refusal.lack() : refusal.need();
   }
 
   private static Map<String, String> parse(String settings) {
