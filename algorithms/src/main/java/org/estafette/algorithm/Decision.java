@@ -7,7 +7,6 @@ public sealed interface Decision {
   /**
    * A push was applied.
    *
-   * @param header of the push
    * @param report the worker's report on the round
    * @param staleness τ
    * @param weight factor applied to the push
@@ -65,22 +64,16 @@ public sealed interface Decision {
   /**
    * A worker discarded a round that it had started before its previous push was answered.
    *
-   * @param worker the worker
-   * @param incarnation its incarnation
    * @param round the discarded round
-   * @param steps local steps taken
-   * @param tokens tokens seen
-   * @param reason why it was discarded
    */
   record Wasted(PeerId worker, int incarnation, long round, int steps, long tokens, String reason)
       implements Decision {}
 
   /**
-   * Steps that were counted no longer count and are assigned again, because a part of them has not
-   * reached the model and never will. They are those of the worker's latest accepted pushes.
+   * Counted steps are taken out of the count and assigned again, because a part of their update will never reach the model. They are the steps of the worker's latest accepted pushes.
    *
    * @param first the sequence number of the first of these pushes
-   * @param last that of the last, which a synchronous round may apply only afterwards
+   * @param last the sequence number of the last one, which a synchronous round may apply only afterwards
    * @param batches the samples of the steps, counted in whole batches
    */
   record Withdrawn(
@@ -96,14 +89,13 @@ public sealed interface Decision {
   /**
    * A worker without a server finished a round: local steps, exchange and average.
    *
-   * @param worker the worker
    * @param report of its local steps
    * @param round number of the round, from 1
    * @param fresh neighbours whose message of this round was used
    * @param held neighbours for which an older message, or none, was used
    * @param mass weight of the average: in RelaySum, the number of workers whose models are in it
    * @param spread root mean square distance to the neighbours' models received; NaN if none was
-   * @param share of a whole batch that each step had; only the run's coordinator fills it in
+   * @param share the share of a batch that each step had; only the run's coordinator fills it in
    */
   record Mixed(
       PeerId worker,
@@ -116,7 +108,6 @@ public sealed interface Decision {
       double share)
       implements Decision {
 
-    /** This round, with steps on that share of a batch. */
     public Mixed withShare(double ofBatch) {
       return new Mixed(worker, report, round, fresh, held, mass, spread, ofBatch);
     }
@@ -126,7 +117,6 @@ public sealed interface Decision {
    * A worker's neighbours changed: {@code neighbours} are those in the graph of {@code generation}.
    */
   record Rewired(PeerId worker, long generation, List<PeerId> neighbours) implements Decision {
-    /** Copies the list. */
     public Rewired {
       neighbours = List.copyOf(neighbours);
     }

@@ -84,7 +84,6 @@ public interface Effects {
   /** Starts or restarts a timer: {@link Event.TimerFired} follows after {@code seconds}. */
   void setTimer(String timer, double seconds);
 
-  /** Cancels a timer; does nothing if it is not set. */
   void cancelTimer(String timer);
 
   /** Reports a decision and its reason, for the log, metrics, dashboard and tests. */

@@ -19,13 +19,9 @@ public sealed interface Event {
   /**
    * The local steps of a round are done.
    *
-   * @param round the round
-   * @param result what was done
    * @param seconds time that the steps took
    * @param delta the pseudo-gradient; the participant owns it
-   * @param overlaps whether the driver has started the next round as an overlapped one, as
-   *     requested by {@link Effects#train(long, org.estafette.algorithm.train.TrainOrder,
-   *     org.estafette.algorithm.train.TrainOrder)}
+   * @param overlaps whether the driver has started the next round as an overlapped one, as requested by {@link Effects#train(long, org.estafette.algorithm.train.TrainOrder, org.estafette.algorithm.train.TrainOrder)}
    */
   record RoundTrained(
       long round, TrainedRound result, double seconds, Lease delta, boolean overlaps, double at)
@@ -54,8 +50,6 @@ public sealed interface Event {
   /**
    * An overlapped round was aborted; its steps are discarded.
    *
-   * @param round the round
-   * @param result what was done
    * @param why the reason given to {@link Effects#giveUp}
    */
   record RoundDropped(long round, TrainedRound result, String why, double at) implements Event {}
@@ -65,9 +59,6 @@ public sealed interface Event {
 
   /**
    * The mailbox refused a push before it reached the participant; its memory is already released.
-   *
-   * @param header of the refused push
-   * @param reason why
    */
   record Rejected(Header header, Refusal reason, double at) implements Event {}
 

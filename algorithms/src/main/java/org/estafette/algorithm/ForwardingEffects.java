@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 public class ForwardingEffects implements Effects {
   private final Effects to;
 
-  /** Forwards to {@code to}. */
   public ForwardingEffects(Effects to) {
     this.to = to;
   }

@@ -9,12 +9,10 @@ import java.util.TreeMap;
  * A small message by which workers agree on keys through the server, to hide their pushes from it.
  *
  * @param header {@code version} is the round's
- * @param topic what it is about
  * @param values keys or seeds by worker slot, depending on the topic
  */
 public record KeyMessage(Header header, Topic topic, SortedMap<Integer, byte[]> values)
     implements Message {
-  /** What a message is about. */
   public enum Topic {
     /** From a worker, before it pulls: its public key. */
     PUBLIC_KEY,
@@ -26,12 +24,10 @@ public record KeyMessage(Header header, Topic topic, SortedMap<Integer, byte[]> 
     SEEDS
   }
 
-  /** Copies the map, not the values. */
   public KeyMessage {
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
   }
 
-  /** Creates a message from an unsorted map. */
   public static KeyMessage of(Header header, Topic topic, Map<Integer, byte[]> values) {
     return new KeyMessage(header, topic, new TreeMap<>(values));
   }

@@ -1,10 +1,10 @@
 package org.estafette.algorithm;
 
 /**
- * How far a push is compressed.
+ * The compression of a push.
  *
- * @param bits of each element that it carries
- * @param fragments of the model that take turns; 1 if each push has all of it
+ * @param bits the bits of each element that it carries
+ * @param fragments the number of parts of the model that are sent in turn; 1 if each push carries all
  */
 public record Level(int bits, int fragments) {
   /** No compression. */
@@ -22,8 +22,7 @@ public record Level(int bits, int fragments) {
   }
 
   /**
-   * Whether it is a level of long rounds, in which a worker follows its own steps until a fragment
-   * has its turn. One bit loses too much of so many steps.
+   * Whether long rounds use this level. A fragment then holds several steps, of which one bit would lose too much.
    */
   public boolean isLong() {
     return fragments > 1 && bits > 1;

@@ -4,16 +4,16 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Tells a member of a direct exchange which of the sums that their owners have sent it count.
+ * Tells a member of the direct exchange which of the slice sums that it receives are in the model.
  *
- * @param patience the seconds for which it waits for sums that it lacks
- * @param share of the parameters that the changes carry together, by which a simulation times them
+ * @param patience the seconds for which the member waits for missing sums
+ * @param share the share of the parameters that the changes carry together, by which a simulation times them
  */
 public record NamedSums(List<Change> changes, double patience, double share) {
   /**
-   * What an exchange has added to the model.
+   * What one exchange has added to the model.
    *
-   * @param sums those of so many slices that count; the others are zero
+   * @param sums a bit for each slice whose sum counts; the other slices are zero
    */
   public record Change(long exchange, int format, int slices, BitSet sums) {}
 }

@@ -33,7 +33,6 @@ public sealed interface Outcome {
   /**
    * The push was refused and changed nothing.
    *
-   * @param reason why
    * @param detail what was seen and what was expected
    */
   record Refused(Refusal reason, String detail) implements Outcome {}

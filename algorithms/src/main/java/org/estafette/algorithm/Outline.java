@@ -6,8 +6,7 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.ReadableVector;
 
 /**
- * All that a server learns of a push whose values travel in slices between the members. That
- * suffices to check and weigh it.
+ * The summary that a server gets of a push whose values travel in the direct exchange. It suffices to check and weigh the push.
  *
  * @param partition the number of the partition by which the push was cut
  * @param format the number of the format in which it was packed

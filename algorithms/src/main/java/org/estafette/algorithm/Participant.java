@@ -6,7 +6,6 @@ package org.estafette.algorithm;
  */
 @FunctionalInterface
 public interface Participant extends AutoCloseable {
-  /** Handles one event. */
   void on(Event event, Effects effects);
 
   /** Releases the leases it holds; by default there are none. */

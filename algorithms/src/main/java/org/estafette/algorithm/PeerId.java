@@ -17,7 +17,9 @@ public record PeerId(int slot) implements Comparable<PeerId> {
   /** The most subservers that a run can have. */
   public static final int MAX_SUBSERVERS = 1000;
 
-  /** No other worker reaches the slots of subservers. */
+  /**
+   * The slots of subservers begin far above those of ordinary workers.
+   */
   private static final int FIRST_SUBSERVER = 1 << 28;
 
   /**
@@ -32,7 +34,9 @@ public record PeerId(int slot) implements Comparable<PeerId> {
     return new PeerId(FIRST_SUBSERVER + number);
   }
 
-  /** Its number among the subservers, if it {@link #isSubserver}. */
+  /**
+   * The number of this subserver, if it {@link #isSubserver}.
+   */
   public int subserver() {
     return slot - FIRST_SUBSERVER;
   }
@@ -47,7 +51,6 @@ public record PeerId(int slot) implements Comparable<PeerId> {
     return name.startsWith(SubserverNames.PREFIX);
   }
 
-  /** The worker in that slot. */
   public static PeerId worker(int slot) {
     if (slot < 0) {
       throw new IllegalArgumentException("slot=" + slot + " (expected >= 0)");
@@ -71,7 +74,6 @@ public record PeerId(int slot) implements Comparable<PeerId> {
         : Optional.empty();
   }
 
-  /** Whether this is the server. */
   public boolean isServer() {
     return slot < 0;
   }

@@ -16,12 +16,12 @@ public record Pull(Header header, double secondsPerStep, boolean diverged, @Null
   /**
    * What a worker with a codec can do.
    *
-   * @param adapts whether it sends the bits that it is asked for, once it compresses at all
-   * @param follows whether it has the memory to compress although its own link is fast
+   * @param adapts whether it sends the bits that the server asks for, once it compresses at all
+   * @param follows whether it has the memory to compress for the sake of long rounds, although its own link is fast
    * @param mayOverlap false if its machine has no memory for overlapped rounds
    * @param readsSeries whether an answer may be a series of encoded pushes
    * @param direct whether it can exchange directly with other workers
-   * @param initial null unless an answer may be a difference from its initial parameters
+   * @param initial its initial parameters, if an answer may be a difference from them; otherwise null
    */
   public record Offer(
       boolean adapts,
@@ -30,7 +30,6 @@ public record Pull(Header header, double secondsPerStep, boolean diverged, @Null
       boolean readsSeries,
       boolean direct,
       @Nullable Initial initial) {
-    /** The same offer with or without the direct exchange. */
     public Offer withDirect(boolean other) {
       return new Offer(adapts, follows, mayOverlap, readsSeries, other, initial);
     }
@@ -39,7 +38,7 @@ public record Pull(Header header, double secondsPerStep, boolean diverged, @Null
   /**
    * The initial parameters that a worker has.
    *
-   * @param ofSeed whether they follow from a seed, so that it can make them at any time
+   * @param ofSeed whether they follow from a seed, so that the worker can compute them at any time
    */
   public record Initial(boolean ofSeed, String digest) {}
 
@@ -53,7 +52,6 @@ public record Pull(Header header, double secondsPerStep, boolean diverged, @Null
     this(header, secondsPerStep, false);
   }
 
-  /** The same pull with that offer. */
   public Pull with(Offer other) {
     return new Pull(header, secondsPerStep, diverged, other);
   }

@@ -4,17 +4,13 @@ package org.estafette.algorithm;
  * The part of the model that a push carries, if its worker holds the rest back for later pushes.
  *
  * @param turn the number of this part; a step is in the model once every part has had its turn
- * @param count of all parts
- * @param restInTrainer whether the rest is still in the trainer's parameters, which lose it if an
- *     overlapped round is abandoned; otherwise the codec has it
+ * @param count the number of parts
+ * @param restInTrainer whether the rest is still in the trainer's parameters, which lose it if an overlapped round is abandoned; otherwise the codec has it
  */
 public record PushPart(int turn, int count, boolean restInTrainer) {
   /** The most parts that a model can have. */
   public static final int MOST = 1000;
 
-  /**
-   * @throws IllegalArgumentException if there is no such part
-   */
   public PushPart {
     if (turn < 0 || turn >= count || count > MOST) {
       throw new IllegalArgumentException(

@@ -40,7 +40,9 @@ public enum Refusal {
   RUN_OVER("the run is over"),
   /** The mailbox policy threw an exception when it was offered the update. */
   MAILBOX_FAILED("the mailbox policy threw an exception"),
-  /** Its steps have not moved the parameters at all. */
+  /**
+   * The sender's steps have not moved the parameters at all.
+   */
   ONLY_ZEROS("the update contains only zeros"),
   /** In a run with rewards, the worker has sent invalid answers or claimed wrong rewards. */
   BAD_ANSWERS("the worker's answers or rewards are not valid"),
@@ -86,8 +88,7 @@ public enum Refusal {
   }
 
   /**
-   * Whether the worker's codec must drop its error. The error may have spoiled the push, rounds in
-   * quarantine would pile up in it, and an expired round would come later still.
+   * Whether the worker's codec must drop its accumulated error. That error may have spoiled the push, would collect all rounds in quarantine, or would deliver an expired round later still.
    */
   public boolean dropsError() {
     return badContent() || this == QUARANTINED || this == EXPIRED;

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param shard data shard
  * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  * @param coverage the parameters that the round trained; the server ignores the rest of the push
- * @param headStart if the round was overlapped, the seconds from the push before until its answer;
- *     otherwise 0
+ * @param headStart for an overlapped round, the seconds from the previous push until its answer; otherwise 0
  * @param part of the model that the push carries; null if it carries all
  */
 public record RoundReport(
@@ -33,12 +32,10 @@ public record RoundReport(
     this(steps, tokens, seconds, meanLoss, shard, tokens, Coverage.ALL, 0, null);
   }
 
-  /** The same for a round that began so many seconds before the server's answer arrived. */
   public RoundReport withHeadStart(double other) {
     return new RoundReport(steps, tokens, seconds, meanLoss, shard, counted, coverage, other, part);
   }
 
-  /** The same for a push that carries only that part of the model; null for all of it. */
   public RoundReport withPart(@Nullable PushPart other) {
     return new RoundReport(
         steps, tokens, seconds, meanLoss, shard, counted, coverage, headStart, other);

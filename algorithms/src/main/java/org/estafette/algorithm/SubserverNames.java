@@ -7,7 +7,9 @@ import java.util.ServiceLoader;
  * offers this as a service.
  */
 public interface SubserverNames {
-  /** What stands before the number in each of their names. */
+  /**
+   * The text before the number in a subserver's name.
+   */
   String PREFIX =
       ServiceLoader.load(SubserverNames.class, SubserverNames.class.getClassLoader())
               .findFirst()

@@ -13,7 +13,6 @@ import java.util.TreeSet;
  * @param live workers that can be reached
  */
 public record View(PeerId self, int incarnation, long generation, SortedSet<PeerId> live) {
-  /** Copies the set. */
   public View {
     live = Collections.unmodifiableSortedSet(new TreeSet<>(live));
   }

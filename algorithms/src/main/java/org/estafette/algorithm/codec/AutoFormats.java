@@ -13,12 +13,16 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
-/** The forms in which {@link AutoProvider} packs a vector, numbered alike on all machines. */
+/**
+ * The packed formats that {@link AutoProvider} writes, numbered alike on all machines.
+ */
 public final class AutoFormats {
 
   private final List<Format> all = new ArrayList<>();
 
-  /** One of them. */
+  /**
+   * A compression level, and one of its fragments.
+   */
   public static final class Format {
     private final int number;
     private final Level level;
@@ -38,7 +42,9 @@ public final class AutoFormats {
       return number;
     }
 
-    /** The number of its fragment; 0 if it has all. */
+    /**
+     * The number of the fragment; 0 if the format carries the whole model.
+     */
     public int turn() {
       return turn;
     }
@@ -124,12 +130,16 @@ public final class AutoFormats {
     return number >= 0 && number < all.size();
   }
 
-  /** The one with the fewest bytes. */
+  /**
+   * The format with the fewest bytes.
+   */
   public Format smallest() {
     return all.getLast();
   }
 
-  /** That of a tensor; null if it is not packed in one of them. */
+  /**
+   * The format of a tensor; null if it is packed in none of these.
+   */
   public @Nullable Format of(Lease tensor) {
     List<PackedVector> terms = EncodedVector.packed(tensor);
     return all.stream()

@@ -110,17 +110,14 @@ public interface CodecProvider extends MethodProvider {
       this(layout, seed, values, false);
     }
 
-    /** This request with or without error feedback. */
     public Request with(boolean errorFeedback) {
       return new Request(layout, seed, values, errorFeedback, flushEvery, errors, kernels);
     }
 
-    /** This request with another flush interval, in rounds. */
     public Request flushing(int every) {
       return new Request(layout, seed, values, feedback, every, errors, kernels);
     }
 
-    /** This request with another device's kernels. */
     public Request on(CodecOps device) {
       return new Request(layout, seed, values, feedback, flushEvery, errors, device);
     }

@@ -4,10 +4,8 @@ import com.google.auto.service.AutoService;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
 
-/** 8 bits per element. */
 @AutoService(CodecProvider.class)
 public final class EightBitProvider extends QuantizedProvider {
-  /** With an 8-bit grid. */
   public EightBitProvider() {
     super(8);
   }

@@ -4,10 +4,8 @@ import com.google.auto.service.AutoService;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
 
-/** 4 bits per element. */
 @AutoService(CodecProvider.class)
 public final class FourBitProvider extends QuantizedProvider {
-  /** With a 4-bit grid. */
   public FourBitProvider() {
     super(4);
   }

@@ -64,7 +64,6 @@ public final class FragmentsProvider implements PackedProvider {
     return Optional.of(create(request));
   }
 
-  /** A codec that writes that level. */
   static PushCodec codec(Request request, Level level) {
     return new Codec(request.kernels(), request.layout(), level.fragments(), level.bits());
   }

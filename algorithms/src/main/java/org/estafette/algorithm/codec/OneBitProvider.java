@@ -4,10 +4,8 @@ import com.google.auto.service.AutoService;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
 
-/** 1 bit per element. */
 @AutoService(CodecProvider.class)
 public final class OneBitProvider extends BinProvider {
-  /** With one bit per element. */
   public OneBitProvider() {
     super(1);
   }

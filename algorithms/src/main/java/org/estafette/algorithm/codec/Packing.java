@@ -13,18 +13,21 @@ import org.jspecify.annotations.Nullable;
  * @param error the buffer of the error feedback; null for none
  */
 record Packing(MemorySegment header, Blocks blocks, int bits, @Nullable Float32Vector error) {
-  /** A codec that may be able to. */
+  /**
+   * A codec that may offer a packing for its next vector.
+   */
   interface Source {
     /** Null if the next vector needs {@link PushCodec#encode}. */
     @Nullable Packing packing();
   }
 
-  /** Without a header or feedback. */
   Packing(Blocks blocks, int bits) {
     this(MemorySegment.NULL, blocks, bits, null);
   }
 
-  /** That of a codec's next vector; null if it has none. */
+  /**
+   * The packing of a codec's next vector; null if it offers none.
+   */
   static @Nullable Packing of(PushCodec codec) {
     return codec instanceof Source source ? source.packing() : null;
   }
@@ -39,7 +42,6 @@ record Packing(MemorySegment header, Blocks blocks, int bits, @Nullable Float32V
     return new PackedVector(blocks, bits, message.asSlice(header.byteSize()));
   }
 
-  /** The length of the message. */
   long bytes() {
     return header.byteSize() + PackedVector.bytes(blocks, bits);
   }

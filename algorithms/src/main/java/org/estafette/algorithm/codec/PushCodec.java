@@ -60,14 +60,12 @@ public interface PushCodec extends PushPreparation {
   default void link(double bytesPerSecond) {}
 
   /**
-   * The bits for each parameter that the server would like in the next push; 0 if it has no wish.
-   * Does nothing by default.
+   * The bits per parameter that the server asks for in the next push; 0 if it leaves that to the worker. Does nothing by default.
    */
   default void bits(double chosen) {}
 
   /**
-   * False if the next push is known to be sent unencoded, so that {@link #encode} is not called and
-   * no memory is needed for its bytes. Until a codec is told of a link, this is for a fast one.
+   * False if the next push is known to be sent unencoded, so that {@link #encode} is not called and no memory is needed for its bytes. Until {@link #link} is called, the link counts as fast.
    */
   default boolean encodesNext() {
     return true;

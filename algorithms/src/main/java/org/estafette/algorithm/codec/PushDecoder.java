@@ -19,12 +19,6 @@ public final class PushDecoder {
   /** Holds the bytes for codecs that cannot decode in place; grows to the longest so far. */
   private Float32Vector copy = Float32Vector.allocate(0);
 
-  /**
-   * A decoder for everything that one node receives.
-   *
-   * @param layout the tensors of every vector
-   * @param codecs that can be decoded
-   */
   public PushDecoder(Layout layout, List<CodecProvider> codecs) {
     this.layout = layout;
     this.codecs = List.copyOf(codecs);
@@ -51,8 +45,7 @@ public final class PushDecoder {
   }
 
   /**
-   * The terms of a vector that it {@link #canView}. Throws what {@link CodecProvider#decode}
-   * throws. Any thread may call this.
+   * The packed vectors whose sum the bytes encode, if {@link #canView} holds. Throws what {@link CodecProvider#decode} throws. Any thread may call this.
    */
   public List<PackedVector> view(Encoding encoding, MemorySegment bytes) {
     return encoding.equals(Series.ENCODING)

@@ -56,7 +56,9 @@ public final class PushEncoder implements PushPreparation {
   private boolean agreed = true;
   private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
-  /** Whether the worker is about to stop, so that the server's wish does not count. */
+  /**
+   * Whether the worker is about to stop, so that its next push must be whole.
+   */
   private boolean stopping;
 
   private boolean holdsBack;
@@ -97,12 +99,11 @@ public final class PushEncoder implements PushPreparation {
    * @param keepsAnswer whether an answer is kept until the next, which builds on it
    */
   public record Memory(long state, long push, boolean changesStart, boolean keepsAnswer) {
-    /** Without a codec. */
     public static final Memory NONE = new Memory(0, 0, false, false);
   }
 
   /**
-   * What an encoder takes. It makes the codec, but no error feedback.
+   * The memory that an encoder would hold. This creates the codec, but no error buffer.
    *
    * @param slowLink whether a codec that adapts to the link is to count as compressing
    * @throws IllegalArgumentException as {@link #of} does
@@ -121,8 +122,8 @@ public final class PushEncoder implements PushPreparation {
     long push =
         Float.BYTES * floats(feedback ? ErrorFeedback.maxBytes(codec, request) : codec.maxBytes());
     long own = codec.memory().values().stream().mapToLong(v -> Float.BYTES * v.length()).sum();
-    // A codec that keeps factors of its own computes the next ones in float32, and sends a byte of
-    // each.
+    // A low-rank codec computes its next factors in float32, and sends one byte per element of
+    // them.
     long factors = feedback && own > 0 ? Float.BYTES * codec.maxBytes() : 0;
     return new Memory(
         own + factors + (feedback ? Float.BYTES * length : 0),
@@ -134,7 +135,7 @@ public final class PushEncoder implements PushPreparation {
   }
 
   /**
-   * Returns an encoder like this one of answers, for a worker that sends fragments at that level.
+   * An encoder of answers like this one, for a worker that sends fragments at that level.
    */
   public PushEncoder withFragments(Level level) {
     return new PushEncoder(provider, FragmentsProvider.codec(request, level), request);
@@ -145,7 +146,9 @@ public final class PushEncoder implements PushPreparation {
     return encoding.equals(other.encoding) && Objects.equals(fragments(), other.fragments());
   }
 
-  /** The level of its fragments; null unless it always sends some. */
+  /**
+   * The level of the fragments that this encoder always sends; null for another kind of codec.
+   */
   public @Nullable Level fragments() {
     return FragmentsProvider.levelOf(codec);
   }
@@ -217,12 +220,10 @@ public final class PushEncoder implements PushPreparation {
     }
   }
 
-  /** See {@link PushCodec#round}. */
   public synchronized void round(long number, double seconds) {
     codec.round(number, seconds);
   }
 
-  /** See {@link PushCodec#step}. */
   public synchronized void step(double seconds, boolean overlaps) {
     codec.step(seconds, overlaps);
   }
@@ -242,7 +243,7 @@ public final class PushEncoder implements PushPreparation {
   /**
    * Prepares the codec for the push of a round.
    *
-   * @param format the server's wish; null if it has none
+   * @param format the format that the server asks for; null for none
    * @param seconds of the round's steps; NaN before they are taken
    * @param mayBeWhole false if the trainer has handed over only a fragment
    */
@@ -258,7 +259,7 @@ public final class PushEncoder implements PushPreparation {
   }
 
   /**
-   * Has the next push that can carry every parameter do so, because its worker is about to stop.
+   * Makes the next push whole as soon as the trainer allows, because the worker is about to stop.
    */
   public synchronized void sendAll() {
     stopping = true;
@@ -279,12 +280,16 @@ public final class PushEncoder implements PushPreparation {
     return holdsBack && codec instanceof PartialCodec partial ? partial.part() : null;
   }
 
-  /** Whether it sends the bits that the server asks for. */
+  /**
+   * Whether the codec sends the bits that the server asks for.
+   */
   public boolean adapts() {
     return provider instanceof AutoProvider;
   }
 
-  /** What it was last told of the {@link #link}; infinite before that. */
+  /**
+   * The bandwidth last given to {@link #link}; infinite before that.
+   */
   public synchronized double bytesPerSecond() {
     return bytesPerSecond;
   }
@@ -325,7 +330,9 @@ public final class PushEncoder implements PushPreparation {
     return push.vector() instanceof Float32Vector vector && vector.length() == layout.length();
   }
 
-  /** A push that is not finite stays as it is, and takes the error with it. */
+  /**
+   * Packs a push in one pass. A push that is not finite stays unencoded, and the error is dropped.
+   */
   private void pack(EncodedVector push, Lease source, Packing packing) {
     Lease memory = buffers.lease();
     PackedVector packed = packing.begin(bytes(memory, packing.bytes()));
@@ -352,7 +359,7 @@ public final class PushEncoder implements PushPreparation {
    * Begins a round from the parameters that the server has sent.
    *
    * @param parameters taken over
-   * @param format the server's wish for the round's push
+   * @param format the format that the server asks for in the round's push
    * @return the same lease, which is a {@link RoundStart} if the push needs no preparation
    */
   public synchronized Lease start(Lease parameters, long round, @Nullable PushFormat format) {
@@ -367,7 +374,8 @@ public final class PushEncoder implements PushPreparation {
     if (next == null) {
       return parameters;
     }
-    // Without a wish, such a codec chooses by the time that the round will have taken.
+    // Unless the server names a level, the automatic codec chooses by the round's duration, which
+    // is not known yet.
     boolean certain = !adapts() || (format != null && format.level() != null);
     return new RoundStart(
         parameters, certain && next.blocks().isFragment() ? next.blocks() : null, true);
@@ -386,9 +394,7 @@ public final class PushEncoder implements PushPreparation {
   /**
    * Encodes the difference between the server's parameters and a worker's.
    *
-   * @param known the worker's, which become those that it will have
-   * @param slot the worker's
-   * @param sequence the answer's
+   * @param known the worker's parameters, which are updated to what it will have after this answer
    * @param scratch provides a vector, if the codec needs one
    * @return null if the codec cannot encode it; {@code known} is undefined then
    */
@@ -480,25 +486,22 @@ public final class PushEncoder implements PushPreparation {
     return push.payload() == null ? Objects.requireNonNull(push.vector()) : decode(push.payload());
   }
 
-  /** The push was applied. */
   public synchronized void applied(SentPush push) {
     codec.applied();
     free(push);
   }
 
-  /** The push had no effect on the server. */
   public synchronized void returned(SentPush push, PushReturn why) {
     Float32Vector vector = vector(push);
     codec.returned(why, vector);
     if (push.payload() != null) {
-      Pages.release(vector); // It was decoded for this.
+      Pages.release(vector); // This vector was decoded only for this call.
     }
     free(push);
   }
 
   /**
-   * Adds that share of a {@linkplain Blocks#slice slice} of an applied push, which never reached
-   * the model, to the error.
+   * Adds a share of one {@linkplain Blocks#slice slice} of an applied push to the error, because that slice never reached the model.
    */
   public synchronized void takeBack(PackedVector push, int slice, int slices, double share) {
     if (codec.memory().get(ErrorFeedback.ERROR) instanceof Float32Vector error) {
@@ -521,7 +524,6 @@ public final class PushEncoder implements PushPreparation {
     }
   }
 
-  /** See {@link PushCodec#restore}. */
   public synchronized void restore(SequencedMap<String, FlatVector> saved) {
     codec.restore(saved);
   }

@@ -28,7 +28,9 @@ abstract class QuantizedProvider implements PackedProvider {
     this.bits = bits;
   }
 
-  /** Not a field, because every command makes all providers, and this loads the Vector API. */
+  /**
+   * The quantizer is not a field, because it loads the Vector API, and every command creates all providers.
+   */
   private BlockQuantizer grid() {
     return BlockQuantizer.of(bits);
   }

@@ -4,10 +4,8 @@ import com.google.auto.service.AutoService;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
 
-/** 2 bits per element. */
 @AutoService(CodecProvider.class)
 public final class TwoBitProvider extends BinProvider {
-  /** With two bits per element. */
   public TwoBitProvider() {
     super(2);
   }

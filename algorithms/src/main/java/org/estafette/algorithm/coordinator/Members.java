@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
 
-/** What the workers that a {@link RunCoordinator} has admitted can train on. */
+/**
+ * For each worker of a {@link RunCoordinator}: whether it has data of its own, and can split a batch.
+ */
 public final class Members {
   private final Set<PeerId> withOwnData = new HashSet<>();
   private final Map<PeerId, Integer> parts = new HashMap<>();
@@ -29,12 +31,13 @@ public final class Members {
     parts(worker, divides ? Integer.MAX_VALUE : 1);
   }
 
-  /** Says into how many parts a worker can divide a batch, which a script tells after joining. */
+  /**
+   * Records into how many parts a worker can divide a batch. A script says so after joining.
+   */
   public void parts(PeerId worker, int most) {
     parts.put(worker, most);
   }
 
-  /** The most parts into which the worker can divide a batch. */
   public int parts(PeerId worker) {
     return parts.getOrDefault(worker, 1);
   }
@@ -49,7 +52,9 @@ public final class Members {
     return withOwnData.contains(worker);
   }
 
-  /** Says whether steps on a worker's own data are extra, or count towards the run's length. */
+  /**
+   * Sets whether steps on a worker's own data are extra, or count towards the run's length.
+   */
   public void extraSteps(boolean extra) {
     extraSteps = extra;
   }
@@ -59,7 +64,9 @@ public final class Members {
     return extraSteps && hasOwnData(worker);
   }
 
-  /** Whether that holds for any worker, so that speed alone does not say whom the run needs. */
+  /**
+   * Whether any worker takes extra steps. Speed alone then does not say whom the run needs.
+   */
   public boolean anyTakesExtraSteps() {
     return extraSteps && !withOwnData.isEmpty();
   }

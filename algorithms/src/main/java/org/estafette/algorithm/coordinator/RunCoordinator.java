@@ -18,12 +18,9 @@ import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits a run's workers, assigns its samples, and says when it is over. Each sample is unassigned,
- * held by a worker, or done, and the run is over when all are done.
+ * Admits a run's workers, assigns its samples, and says when it is over. Each sample is unassigned, held by a worker, or done, and the run is over when all are done.
  *
- * <p>The coordinator does not know how updates travel. A server asks it for a round whenever it
- * answers a push, and peers get a few rounds ahead. Both {@link #withdraw} the steps that were
- * counted but will never reach the model, which are then assigned again.
+ * <p>The coordinator does not know how updates travel. A server asks it for a round whenever it answers a push, and peers are assigned a few rounds in advance. Both {@link #withdraw} the steps that were counted but will never reach the model, which are then assigned again.
  */
 public final class RunCoordinator {
   private final Members members = new Members();
@@ -33,14 +30,16 @@ public final class RunCoordinator {
   private final ExtraSteps extra;
 
   /**
-   * By shard, where the batches begin whose counted parts {@link #completeBatch} has taken back.
+   * By shard, the first samples of the batches that {@link #completeBatch} has reopened.
    */
   private final Map<Integer, SortedSet<Long>> completedBatches = new HashMap<>();
 
   /** The length of the run. */
   private long runSamples;
 
-  /** The end of the present loop of the scripts, where the run waits for their next one. */
+  /**
+   * The sample at which the scripts' present loop ends, where the run waits for their next loop.
+   */
   private long loopSamples = Long.MAX_VALUE;
 
   private long doneSamples;
@@ -50,8 +49,7 @@ public final class RunCoordinator {
 
   /**
    * @param batches the length of the run
-   * @param ledger of the data that all workers share; null if each goes through a shard of its own,
-   *     so that samples are only counted
+   * @param ledger the ledger of the shared data; null if each worker goes through a shard of its own, so that samples are only counted
    */
   public RunCoordinator(BatchSize batchSize, long batches, @Nullable SampleLedger ledger) {
     this.batchSize = batchSize;
@@ -61,12 +59,13 @@ public final class RunCoordinator {
     this.runSamples = samplesOf(batches);
   }
 
-  /** A run without a limit has the largest length that can be counted. */
+  /**
+   * Converts batches to samples without overflow, since a run may have no limit.
+   */
   private long samplesOf(long batches) {
     return Math.min(batches, Long.MAX_VALUE / batch) * batch;
   }
 
-  /** The workers that have been admitted. */
   public Members members() {
     return members;
   }
@@ -86,16 +85,19 @@ public final class RunCoordinator {
     return Objects.requireNonNull(ledger);
   }
 
-  // Assignments.
 
-  /** The samples that the worker may get, of shared data. */
+  /**
+   * Which of the shared samples the worker may get.
+   */
   public Choice choice(PeerId worker, boolean onlyFresh) {
-    // After the run was shortened, samples may have come back that lie beyond its end.
+    // After the run was shortened, returned samples may lie beyond its end.
     long end = Math.max(totalSamples(), ledger().shards() == 1 ? ledger().fresh(0) : 0);
     return new Choice(end, !members.divides(worker), onlyFresh);
   }
 
-  /** That work, or less if the run has no more left. */
+  /**
+   * Cuts the work down to the samples that the run has left.
+   */
   public Work limit(PeerId worker, Work work) {
     long left = unassignedSamples();
     int ofStep =
@@ -104,9 +106,9 @@ public final class RunCoordinator {
   }
 
   /**
-   * Assigns consecutive samples of shared data for that work, or for less.
+   * Assigns consecutive shared samples for that work, or for less.
    *
-   * @param onlyFresh whether the worker must leave the samples that came back to others
+   * @param onlyFresh whether the worker must leave returned samples to other workers
    * @return null if the shard has none left for the worker
    */
   public @Nullable Samples assign(PeerId worker, int shard, Work work, boolean onlyFresh) {
@@ -118,17 +120,23 @@ public final class RunCoordinator {
     return samples;
   }
 
-  /** Notes that a worker trains on samples which it has not got from {@link #assign}. */
+  /**
+   * Records samples that a worker has got without {@link #assign}.
+   */
   public void hold(Samples samples) {
     heldSamples += samples.count();
   }
 
-  /** Notes that a worker no longer holds samples, which another one still has. */
+  /**
+   * Records that a worker no longer holds samples, which another worker still has.
+   */
   public void release(Samples samples) {
     heldSamples -= samples.count();
   }
 
-  /** Forgets what the workers hold, before a saved state says what they {@link #hold}. */
+  /**
+   * Forgets which samples the workers hold, before a saved state calls {@link #hold} again.
+   */
   public void releaseAll() {
     heldSamples = 0;
   }
@@ -146,8 +154,7 @@ public final class RunCoordinator {
   }
 
   /**
-   * Counts the first steps of a round, and takes the others back. All go back if the worker has
-   * trained on its own data in their place.
+   * Counts the first {@code steps} of a round, and takes the other samples back. It takes all of them back if the worker has trained on its own data in their place.
    *
    * @return the samples that count
    */
@@ -201,17 +208,20 @@ public final class RunCoordinator {
     doneSamples -= ledger().completeBatch(shard);
   }
 
-  /** Whether a worker with extra steps must wait for the run's data to catch up. */
+  /**
+   * Whether a worker with extra steps must wait for the shared data to catch up.
+   */
   public boolean isAhead(PeerId worker) {
     return members.takesExtraSteps(worker) && extra.isAhead(worker.slot(), doneSamples);
   }
 
-  /** The step of its own data at which a worker with extra steps goes on. */
+  /**
+   * The next step in the own data of a worker with extra steps.
+   */
   public long nextExtraStep(PeerId worker) {
     return extra.next(worker.slot(), doneSamples);
   }
 
-  // Progress.
 
   /** The steps that are in the model, whatever their size. */
   public long stepsDone() {
@@ -233,7 +243,9 @@ public final class RunCoordinator {
     return Math.min(runSamples, loopSamples);
   }
 
-  /** The same in batches. */
+  /**
+   * {@link #totalSamples} in batches.
+   */
   public long total() {
     return Math.ceilDiv(totalSamples(), batch);
   }
@@ -248,12 +260,16 @@ public final class RunCoordinator {
     return doneSamples + heldSamples;
   }
 
-  /** The samples that are neither. */
+  /**
+   * The samples that are neither done nor held by a worker.
+   */
   public long unassignedSamples() {
     return totalSamples() - assignedSamples();
   }
 
-  /** The same in batches. */
+  /**
+   * {@link #unassignedSamples} in batches.
+   */
   public long unassigned() {
     return Math.ceilDiv(unassignedSamples(), batch);
   }
@@ -263,9 +279,10 @@ public final class RunCoordinator {
     return unassignedSamples() > 0;
   }
 
-  // The end.
 
-  /** Whether no samples are left for now. */
+  /**
+   * Whether all samples are done, at least until a script opens its next loop.
+   */
   public boolean exhausted() {
     return doneSamples >= totalSamples();
   }
@@ -297,15 +314,18 @@ public final class RunCoordinator {
     cutShort = true;
   }
 
-  /** Assigns the steps of that loop of the scripts, and skips what earlier ones have left. */
+  /**
+   * Begins a loop of the users' scripts, and skips the samples that earlier loops have left.
+   */
   public void open(Loop loop) {
     doneSamples += ledger().open(loop);
     loopSamples = samplesOf(ledger().loop().end());
   }
 
-  // Checkpoints.
 
-  /** The samples that a checkpoint must name; 0 if they follow from its steps and these tokens. */
+  /**
+   * The sample count for a checkpoint; 0 if it follows from the steps and these tokens.
+   */
   public long samplesToSave(long tokens) {
     return doneSamples == batchSize.samplesIn(doneSteps, tokens, 0) ? 0 : doneSamples;
   }
@@ -314,7 +334,7 @@ public final class RunCoordinator {
    * Goes on from a saved model, while no worker holds samples.
    *
    * @param missing the shared samples that the model lacks, although it has later ones
-   * @param held the number of further such samples, which restored workers will {@link #hold}
+   * @param held the number of further missing samples, which restored workers will {@link #hold}
    */
   public void restore(long steps, long samples, List<Range> missing, long held) {
     doneSteps = steps;

@@ -27,11 +27,9 @@ public record Clipping(double median, double norm) {
   /** The keys of {@code estafette.outer.clip}. */
   public static final List<Option<?>> OPTIONS = List.of(MEDIAN, NORM);
 
-  /** No clipping. */
   public static final Clipping NONE =
       new Clipping(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 
-  /** Checks the numbers. */
   public Clipping {
     if (!(median > 0)) {
       throw new IllegalArgumentException(
@@ -49,7 +47,6 @@ public record Clipping(double median, double norm) {
         values.get(NORM).orElse(Double.POSITIVE_INFINITY));
   }
 
-  /** Whether there is a limit. */
   public boolean active() {
     return Double.isFinite(median) || Double.isFinite(norm);
   }

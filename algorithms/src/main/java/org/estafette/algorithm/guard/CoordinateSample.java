@@ -33,7 +33,9 @@ public final class CoordinateSample {
     return coordinates.length;
   }
 
-  /** The one by which the guards compare the directions of pushes. */
+  /**
+   * The sample by which the guards compare the directions of pushes.
+   */
   public static CoordinateSample ofDirections(long length, long seed) {
     return DirectionHistory.sample(length, seed);
   }

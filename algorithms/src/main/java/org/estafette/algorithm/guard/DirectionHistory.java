@@ -38,7 +38,9 @@ final class DirectionHistory {
   private final double[] push;
   private final double[] sum;
 
-  /** By slot; null for one that has not pushed. */
+  /**
+   * By slot; null for a worker that has not pushed.
+   */
   private @Nullable Mean[] means = new Mean[8];
 
   private int summed;
@@ -60,7 +62,6 @@ final class DirectionHistory {
     }
   }
 
-  /** For vectors of {@code length} elements. */
   DirectionHistory(long length, long seed) {
     sample = sample(length, seed);
     push = new double[sample.size()];
@@ -77,7 +78,7 @@ final class DirectionHistory {
     agreement = Double.NaN;
     double norm = sample.read(delta, push);
     if (!(norm > 0) || !Double.isFinite(norm)) {
-      return false; // It has no direction.
+      return false; // A push without a usable norm has no direction.
     }
     Mean mean = find(slot);
     if (mean == null) {

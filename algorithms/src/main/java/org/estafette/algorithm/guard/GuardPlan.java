@@ -82,10 +82,8 @@ public record GuardPlan(
   public static final List<Option<?>> OPTIONS =
       List.of(NORM_FACTOR, WINDOW, WARMUP, REFUSALS, WITHIN, PROBATION, OUTLIERS);
 
-  /** The default. */
   public static final GuardPlan STANDARD = read(Option::defaultValue);
 
-  /** Checks the numbers. */
   public GuardPlan {
     if (!(normFactor > 1)) {
       throw new IllegalArgumentException("norm factor=" + normFactor + " (expected > 1)");

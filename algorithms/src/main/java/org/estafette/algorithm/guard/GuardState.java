@@ -15,10 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record GuardState(
     List<Norm> norms, int refusedInARow, List<Suspect> suspects, List<Outlier> outliers) {
-  /** The empty state, for new servers. */
   public static final GuardState NONE = new GuardState(List.of(), 0, List.of(), List.of());
 
-  /** Copies the lists. */
   public GuardState {
     outliers = List.copyOf(outliers);
     norms = List.copyOf(norms);
@@ -31,7 +29,6 @@ public record GuardState(
   /**
    * A worker with recent bad pushes or in quarantine.
    *
-   * @param slot its slot
    * @param newest a bit per recent push, the newest lowest: 1 for bad content
    * @param quarantined whether it is in quarantine
    * @param good consecutive good pushes in quarantine
@@ -41,7 +38,6 @@ public record GuardState(
   /**
    * A worker that is marked as an outlier.
    *
-   * @param slot its slot
    * @param against whether its pushes oppose the others'
    * @param tooLong whether its pushes' norms are far from the others'
    */

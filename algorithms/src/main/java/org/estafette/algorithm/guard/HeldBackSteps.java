@@ -14,7 +14,9 @@ public final class HeldBackSteps {
 
   private final Map<PeerId, Double> heldBack = new HashMap<>();
 
-  /** For a worker that has not pushed to this server. */
+  /**
+   * The held-back steps that are assumed for a worker that has not pushed to this server.
+   */
   private double initial;
 
   /** Records a push, and returns its own steps plus those that earlier pushes may have left. */
@@ -24,7 +26,9 @@ public final class HeldBackSteps {
     return (int) Math.ceil(all);
   }
 
-  /** Workers keep their errors when the server is replaced. */
+  /**
+   * Assumes that each worker holds back as much as the longest saved round, since workers keep their errors when the server is replaced.
+   */
   public void restore(GuardState state) {
     heldBack.clear();
     initial = state.norms().stream().mapToInt(GuardState.Norm::steps).max().orElse(0);

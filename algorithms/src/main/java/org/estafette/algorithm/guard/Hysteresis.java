@@ -6,12 +6,6 @@ final class Hysteresis {
   private boolean on;
   private int inARow;
 
-  /**
-   * Creates the flag.
-   *
-   * @param required pushes in a row, >= 1
-   * @param on whether it is on at first
-   */
   Hysteresis(int required, boolean on) {
     this.required = required;
     this.on = on;

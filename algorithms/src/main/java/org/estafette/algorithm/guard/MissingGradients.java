@@ -42,7 +42,8 @@ public final class MissingGradients {
 
     boolean isSignificant() {
       double others = otherBatches / smallestShare;
-      // Many more trials than the others' may have come after the task was learned.
+      // The worker's trials are capped at the others', because further ones may have come after the
+      // task was learned.
       double own = Math.min(ownBatches / smallestShare, others);
       double chance = 1;
       for (long i = 0; i < otherGradients && chance >= SIGNIFICANCE; i++) {
@@ -83,7 +84,7 @@ public final class MissingGradients {
   public void accepted(Header push, RoundReport report, double share) {
     for (Map.Entry<PeerId, Streak> entry : streaks.entrySet()) {
       Streak streak = entry.getValue();
-      // An older model may have had more to learn.
+      // Rounds on an older model do not count, since that model may have had more to learn.
       if (!entry.getKey().equals(push.sender()) && push.version() >= streak.firstVersion) {
         streak.otherBatches += report.steps() * share;
         streak.smallestShare = Math.min(streak.smallestShare, share);

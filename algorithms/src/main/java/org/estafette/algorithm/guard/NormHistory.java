@@ -36,8 +36,7 @@ public final class NormHistory {
   private static final int MIN_PUSHES = 4;
 
   /**
-   * The share of the norm factor that holds with rewards. By default that is 10 times the rate,
-   * which is Adam's longest step at β₂ = 0.99: that of a gradient after many tiny ones.
+   * The share of the norm factor that applies with rewards. By default that allows 10 times the learning rate, which is Adam's longest step at β₂ = 0.99, taken for a gradient after many tiny ones.
    */
   private static final double SHARE_WITH_REWARDS = 1.0 / 3;
 
@@ -49,13 +48,17 @@ public final class NormHistory {
   private final TypicalNorm perRate;
   private final WorkerNorms byWorker = new WorkerNorms();
 
-  /** Since the last usual push: how many times too large each worker's latest push was. */
+  /**
+   * By slot, how many times too large the worker's latest push was, since the last usual push.
+   */
   private final Map<Integer, Double> excess = new HashMap<>();
 
   /** The excess up to which the limit may be raised; 0 for none. */
   private double granted;
 
-  /** The number of refused workers that keeps the limit raised although others pass. */
+  /**
+   * While at least so many workers exceed the limit, it stays raised although others pass.
+   */
   private int majority = Integer.MAX_VALUE;
 
   private int inARow;
@@ -79,7 +82,6 @@ public final class NormHistory {
     this.window = new ArrayDeque<>(plan.window());
   }
 
-  /** A push was accepted. */
   public void accepted(PushSize push) {
     // Fragments of a small model can be empty, which says nothing about the size of the others.
     if (!(push.norm() > 0)) {
@@ -129,7 +131,7 @@ public final class NormHistory {
   public void refused(PushSize push, boolean counts, Voters voters) {
     inARow += counts ? 1 : 0;
     if (limitsByRate(push)) {
-      return; // That limit is not an estimate, and so cannot be out of date.
+      return; // A limit from the learning rate is no estimate, and so is never raised.
     }
     double limit = limit(push);
     excess.put(push.slot(), limit > 0 ? push.norm() / limit : Double.POSITIVE_INFINITY);
@@ -137,8 +139,8 @@ public final class NormHistory {
     if (areAll(excess.keySet(), voters)) {
       granted = Math.max(granted, rising[0]);
     }
-    // Under a factor below the standard one, the worker with the smallest pushes could shut out
-    // all others.
+    // With a norm factor below the default, a majority suffices. Otherwise the worker with the
+    // smallest pushes could shut out all others.
     int most = Math.max(2, voters.live().size() / 2 + 1);
     double ofMost = rising.length < most ? Double.NaN : rising[rising.length - most];
     if (ofMost * plan.normFactor() <= GuardPlan.STANDARD.normFactor()) {
@@ -147,7 +149,9 @@ public final class NormHistory {
     }
   }
 
-  /** Whether these are all live workers, and all that the history may have come from. */
+  /**
+   * Whether the slots include all live workers, and all whose pushes may be in the history.
+   */
   private boolean areAll(Set<Integer> slots, Voters voters) {
     return slots.containsAll(voters.live())
         && window.stream()
@@ -170,7 +174,6 @@ public final class NormHistory {
         : areAll(motionless, voters);
   }
 
-  /** A worker no longer takes part. */
   public void gone(int slot) {
     byWorker.forget(slot);
     excess.remove(slot);
@@ -203,18 +206,20 @@ public final class NormHistory {
    */
   private boolean isOrdinary(PushSize push) {
     double fullSteps = Math.min(push.steps(), 2 * Math.sqrt(push.steps()));
-    // Whoever asks for a tighter bound than the standard one gets less of this allowance too.
+    // A user who sets a lower norm factor than the default also gets less of this allowance.
     double share = Math.min(1, plan.normFactor() / GuardPlan.STANDARD.normFactor());
     return push.norm() <= share * fullSteps * push.rate() * unitNorm;
   }
 
-  /** Whether a push that is not too large is also far from it, as those of a healthy worker are. */
+  /**
+   * Whether an acceptable push is far below the limit, as those of a healthy worker are.
+   */
   public boolean isUsual(PushSize push) {
     return isOrdinary(push) || !(push.norm() > Outliers.LONG * limit(push) / plan.normFactor());
   }
 
   /**
-   * Whether earlier pushes say too little: they are few, or most may have had hardly any gradient.
+   * Whether the limit follows from the learning rate, because earlier pushes are few, or most of them may have had hardly any gradient.
    */
   private boolean limitsByRate(PushSize push) {
     GuardPlan.Rewards rewards = plan.rewards();
@@ -240,7 +245,7 @@ public final class NormHistory {
   /**
    * Why a push is too large; null if it is acceptable.
    *
-   * @param current gives x, which may cost work, and so is asked only if it is needed
+   * @param current supplies the parameters, which may cost work, and so is called only if they are needed
    */
   public @Nullable String tooLarge(PushSize push, Supplier<FlatVector> current) {
     double limit = limit(push);

@@ -50,16 +50,18 @@ public final class OpposingPushes {
     /** The previous push, normalized. */
     final double[] previous;
 
-    /** Of its recent cosines. */
+    /**
+     * The running mean of its squared cosines.
+     */
     double meanSquare;
 
-    // Of about its last hundred cosines: their sum, and the variance that chance would give it.
+    // The sum of about its last hundred cosines, and the variance that chance would give that sum.
     double sum;
     double variance;
 
     double capital = 1;
 
-    // Since the test last started anew.
+    // These counts begin when the test starts anew.
     int pushes;
     int opposing;
 
@@ -87,7 +89,9 @@ public final class OpposingPushes {
       variance = MEMORY * MEMORY * variance + cosine * cosine;
     }
 
-    /** Falls quickly once the sum is more than a standard deviation below 0. */
+    /**
+     * A factor on the weight that falls quickly once the sum is over a standard deviation below 0.
+     */
     double trustByRecord() {
       return sum < 0 ? Math.min(1, Math.exp(1 - sum * sum / variance)) : 1;
     }
@@ -110,7 +114,7 @@ public final class OpposingPushes {
   /**
    * For pushes of {@code length} elements.
    *
-   * @param ofCoordinator the slots that are believed where there is no majority
+   * @param ofCoordinator selects the coordinator's own workers, which are believed where there is no majority
    */
   public OpposingPushes(long length, long seed, IntPredicate ofCoordinator) {
     this.ofCoordinator = ofCoordinator;
@@ -146,11 +150,9 @@ public final class OpposingPushes {
   }
 
   /**
-   * Records a checked push as accepted. Later ones are refused only if the others agree among
-   * themselves, or if the only other is the coordinator's, since an honest worker also opposes a
-   * faulty one.
+   * Records a checked push as accepted. The worker's later pushes are refused only if the others agree among themselves, or if the only other worker is the coordinator's, since an honest worker also opposes a faulty one.
    *
-   * @return a change of the mark that stands in for refusals among two workers; null for none
+   * @return a change of the outlier mark, which replaces refusals if there are only two workers; null for none
    */
   public Outliers.@Nullable Finding accepted(int slot, ReadableVector delta) {
     Worker worker = Objects.requireNonNull(workers.get(slot));
@@ -197,7 +199,8 @@ public final class OpposingPushes {
       return 1;
     }
     double byBets = Math.min(1, TOLERATED / worker.capital);
-    // The bets forgive after two lucky pushes, and a single partner can cancel all that is learned.
+    // The bets forgive after two lucky pushes, and a single partner can cancel all that is learned,
+    // so its longer record counts too.
     boolean single =
         opposesCoordinator(slot)
             && !anyPresent(other -> other != slot && !ofCoordinator.test(other));
@@ -211,7 +214,9 @@ public final class OpposingPushes {
     }
   }
 
-  /** What speaks against the others may only be that they opposed this worker. */
+  /**
+   * Removes a worker from the comparison, and restarts the others' tests, whose evidence may only be that they opposed this worker.
+   */
   private void withdraw(int slot) {
     directions.forget(slot);
     Objects.requireNonNull(workers.get(slot)).present = false;

@@ -43,7 +43,9 @@ public final class Outliers {
 
   private static final double NOT_LONG = 2.5;
 
-  /** The same for a push that hardly moves the model, so that its data is as good as skipped. */
+  /**
+   * The multiples at which a push starts and stops counting as too small to learn from its data.
+   */
   private static final double SHORT = 1e-3;
 
   private static final double NOT_SHORT = 2e-3;
@@ -58,7 +60,9 @@ public final class Outliers {
   /** Number of live workers that have pushed. */
   private int present;
 
-  /** Number of live workers whose newest push had an odd length. */
+  /**
+   * The number of live workers whose newest push had an unusual norm.
+   */
   private int oddNow;
 
   private static final class Worker {
@@ -85,12 +89,6 @@ public final class Outliers {
    */
   public record Finding(boolean marked, String reason) {}
 
-  /**
-   * Creates a detector without history.
-   *
-   * @param length of the pushes
-   * @param seed selects the sampled coordinates
-   */
   public Outliers(long length, long seed) {
     directions = new DirectionHistory(length, seed);
   }
@@ -106,7 +104,9 @@ public final class Outliers {
     return accepted(slot, (ReadableVector) delta, ratio);
   }
 
-  /** The same for a push that need not be decoded. */
+  /**
+   * Like the other {@code accepted}, for a push that need not be decoded.
+   */
   public @Nullable Finding accepted(int slot, ReadableVector delta, double ratio) {
     Worker worker = find(slot);
     if (worker == null) {
@@ -154,8 +154,8 @@ public final class Outliers {
   }
 
   private boolean length(Worker worker, double ratio) {
-    // If half of the workers have odd norms, the whole run has changed. Two are compared with each
-    // other.
+    // If half of the workers have unusual norms, the whole run has changed. Only two workers are
+    // simply compared with each other.
     boolean apart = present == 2 || 2 * oddNow < present;
     return worker.length.next(worker.isOdd && apart, ratio < NOT_LONG && ratio > NOT_SHORT);
   }

@@ -21,7 +21,6 @@ public final class Standing {
     return quarantined || (newest & 1) != 0;
   }
 
-  /** A push was accepted. */
   public void accepted() {
     newest <<= 1;
   }
@@ -69,7 +68,6 @@ public final class Standing {
     return new GuardState.Suspect(slot, newest, quarantined, good);
   }
 
-  /** Restores a saved state. */
   public void restore(GuardState.Suspect saved) {
     newest = saved.newest();
     quarantined = saved.quarantined();

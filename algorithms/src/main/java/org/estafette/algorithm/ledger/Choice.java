@@ -5,7 +5,7 @@ package org.estafette.algorithm.ledger;
  *
  * @param end the sample after the budget's last
  * @param wholeBatches whether the worker cannot train on a part of a batch
- * @param onlyFresh whether it must leave those that came back to others
+ * @param onlyFresh whether it must leave returned samples to other workers
  */
 public record Choice(long end, boolean wholeBatches, boolean onlyFresh) {
   Choice upTo(long other) {

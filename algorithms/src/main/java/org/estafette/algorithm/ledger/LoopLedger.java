@@ -3,15 +3,18 @@ package org.estafette.algorithm.ledger;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.pace.ShardChoice;
 
-/** The account of the steps that users' scripts share, with a server or without. */
+/**
+ * The ledger of the steps that users' scripts share, with a server or without.
+ */
 public interface LoopLedger {
   /**
-   * The choice of a plan with such steps. Each worker keeps its shard as well, for a script that
-   * draws its own batches.
+   * The shard choice of such a run. Each worker keeps its shard as well, for a script that draws its own batches.
    */
   ShardChoice CHOICE = (slot, sizes, _, _) -> slot % sizes.length;
 
-  /** Hands out the steps of that loop from now on, and skips what earlier ones have left. */
+  /**
+   * Assigns the steps of that loop from now on, and skips what earlier loops have left.
+   */
   void open(Loop loop);
 
   /** Says into how many parts a worker can divide a batch; 1 if it takes only whole ones. */

@@ -2,7 +2,6 @@ package org.estafette.algorithm.ledger;
 
 /** The samples from {@code from} to just before {@code to}. */
 public record Range(long from, long to) {
-  /** Their number. */
   public long count() {
     return to - from;
   }
@@ -11,7 +10,9 @@ public record Range(long from, long to) {
     return from <= sample && sample < to;
   }
 
-  /** Its part that begins and ends at multiples of that unit. */
+  /**
+   * The largest part of this range that begins and ends at multiples of {@code unit}.
+   */
   Range inUnitsOf(int unit) {
     long first = Math.ceilDiv(from, unit) * unit;
     return new Range(first, Math.max(first, to / unit * unit));

@@ -11,16 +11,15 @@ import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The account of the samples that workers share: it hands out each once, and again if it comes
- * back. It has one shard, or n shards, of which step k of shard s is step k·n + s of the data.
+ * Assigns each shared sample once, and again if it is returned. With n shards, step k of shard s is step k·n + s of the data.
  */
 public final class SampleLedger {
   /**
-   * All that there is to know about a ledger with one shard.
+   * The complete state of a ledger with one shard.
    *
    * @param fresh the first sample that was never handed out
    * @param returned the samples that came back, and wait to be handed out again
-   * @param places by slot, the sample at which a worker goes on
+   * @param places by slot, each worker's next sample
    */
   public record State(long fresh, List<Range> returned, Map<Integer, Long> places) {}
 
@@ -29,8 +28,8 @@ public final class SampleLedger {
   private final List<Dealing> dealings;
 
   /**
-   * @param choice the way of dealing
-   * @param shards into which the samples are divided if they are dealt in order
+   * @param choice selects the policy of assignment
+   * @param shards the number of shards, if samples are assigned in order
    * @param batch the samples of a whole step
    */
   public SampleLedger(ShardChoice choice, int shards, int batch) {
@@ -49,7 +48,6 @@ public final class SampleLedger {
     return choice.equals(LoopLedger.CHOICE) ? new LoopSamples(queue) : queue;
   }
 
-  /** The number of shards. */
   public int shards() {
     return queues.size();
   }
@@ -110,8 +108,7 @@ public final class SampleLedger {
   }
 
   /**
-   * Completes the shard's earliest batch, for a run in which nobody can take the parts that are
-   * left of it.
+   * Reopens the shard's earliest unfinished batch as a whole, because no worker can train on the parts that are left of it.
    *
    * @return the number of samples that will thus be trained twice
    */
@@ -120,7 +117,7 @@ public final class SampleLedger {
   }
 
   /**
-   * Goes on with that loop of the scripts, if there are any.
+   * Begins that loop, if the workers are users' scripts.
    *
    * @return the number of samples that earlier loops have left over, which nobody gets any more
    */
@@ -153,7 +150,9 @@ public final class SampleLedger {
     return all.returned();
   }
 
-  /** Begins anew with so many samples done or held, and these {@link #missing} among them. */
+  /**
+   * Resets the ledger to {@code count} samples that are done or held, with these gaps among them.
+   */
   public void restore(long count, List<Range> missing) {
     long handedOut = count + missing.stream().mapToLong(Range::count).sum();
     long end = Math.ceilDiv(handedOut, batch);
@@ -189,7 +188,9 @@ public final class SampleLedger {
     return Math.ceilDiv(steps - shard, shards());
   }
 
-  /** A range, cut where the next step belongs to another shard. */
+  /**
+   * Cuts a range at each step, because consecutive steps belong to different shards.
+   */
   private Stream<Range> steps(Range range) {
     if (shards() == 1) {
       return Stream.of(range);
@@ -200,7 +201,9 @@ public final class SampleLedger {
                 Math.max(range.from(), step * batch), Math.min(range.to(), (step + 1) * batch)));
   }
 
-  /** A range, if its first step had that number. */
+  /**
+   * Shifts a range so that it begins in that step.
+   */
   private Range moved(Range range, long step) {
     long shift = (step - range.from() / batch) * batch;
     return new Range(range.from() + shift, range.to() + shift);

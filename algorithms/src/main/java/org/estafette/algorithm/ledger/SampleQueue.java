@@ -12,12 +12,16 @@ import org.jspecify.annotations.Nullable;
  * refused or cut short, are handed out again before any new ones.
  */
 final class SampleQueue implements Dealing {
-  /** So many small ranges may wait for a worker that wants no more, or for the end of the run. */
+  /**
+   * The most returned ranges that may be passed over as too small for a worker's step.
+   */
   private static final int MOST_LEFT_OVER = 16;
 
   private final int batch;
 
-  /** The ends of the ranges that came back, by their beginnings. */
+  /**
+   * Maps the first sample of each returned range to its end.
+   */
   private final TreeMap<Long, Long> returned = new TreeMap<>();
 
   /** The first sample that was never handed out. */
@@ -62,8 +66,7 @@ final class SampleQueue implements Dealing {
   }
 
   /**
-   * Takes the earliest consecutive samples for that work, or for less; null if there are none. A
-   * range that is too small for one of its steps is passed over, or the worker would idle.
+   * Takes the earliest consecutive samples for that work, or for less; null if there are none. A returned range that is smaller than one step is passed over, or the worker would idle.
    */
   @Nullable Samples take(Work work, Choice choice) {
     Range range = usable(fresh, choice.end(), choice);
@@ -129,7 +132,7 @@ final class SampleQueue implements Dealing {
   /**
    * Takes samples back, and joins them with their neighbours, so that rounds stay long.
    *
-   * @param apart whether they must stay apart from those that were never handed out
+   * @param apart whether they must stay apart from the fresh samples, which were never handed out
    */
   void giveBack(Range range, boolean apart) {
     if (range.count() == 0) {
@@ -149,7 +152,9 @@ final class SampleQueue implements Dealing {
     }
   }
 
-  /** Drops the samples before that one which nobody has, and returns their number. */
+  /**
+   * Drops the unassigned samples before {@code sample}, and returns their number.
+   */
   long skipTo(long sample) {
     long skipped = Math.max(0, sample - fresh);
     fresh += skipped;
@@ -163,7 +168,9 @@ final class SampleQueue implements Dealing {
     return skipped;
   }
 
-  /** Begins anew, with that many first samples handed out. */
+  /**
+   * Resets the queue to one whose first {@code handedOut} samples are assigned.
+   */
   void restore(long handedOut) {
     returned.clear();
     fresh = handedOut;

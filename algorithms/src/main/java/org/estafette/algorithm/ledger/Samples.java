@@ -7,17 +7,18 @@ import org.estafette.algorithm.scheduler.Work;
  * The consecutive samples of one round.
  *
  * @param first the number of the first one
- * @param steps into which they are divided
+ * @param steps the steps into which they are divided
  * @param ofStep the samples of each step
  */
 public record Samples(long first, int steps, int ofStep) {
-  /** Those of work that begins at a step with that {@linkplain StepNumbers number}. */
+  /**
+   * The samples of work that begins at the step with that {@linkplain StepNumbers number}.
+   */
   public static Samples of(long step, Work work, int batch) {
     return new Samples(
         StepNumbers.firstSample(step, batch), work.steps(), work.samplesOfStep(batch));
   }
 
-  /** Their number. */
   public long count() {
     return (long) steps * ofStep;
   }
@@ -26,12 +27,13 @@ public record Samples(long first, int steps, int ofStep) {
     return new Range(first, first + count());
   }
 
-  /** The number of the step with which they begin. */
+  /**
+   * The number of the step with which these samples begin.
+   */
   public long step(int batch) {
     return StepNumbers.beginningAt(first, batch);
   }
 
-  /** The work of training on them. */
   public Work work(int batch) {
     return new Work(steps, (double) ofStep / batch);
   }
@@ -41,7 +43,9 @@ public record Samples(long first, int steps, int ofStep) {
     return ofStep == batch && first % batch == 0;
   }
 
-  /** Those that are left after so many steps. */
+  /**
+   * The samples that are left after {@code done} steps.
+   */
   public Samples after(int done) {
     return new Samples(first + (long) done * ofStep, steps - done, ofStep);
   }

@@ -15,7 +15,6 @@ public final class FifoQueue implements UpdateQueue {
   private final ArrayDeque<Update> waiting = new ArrayDeque<>();
   private final int capacity;
 
-  /** A queue of {@code options.capacity()} updates. */
   public FifoQueue(QueueOptions options) {
     this.capacity = options.capacity();
   }
@@ -45,7 +44,6 @@ public final class FifoQueue implements UpdateQueue {
     return waiting.size();
   }
 
-  /** {@code estafette.mailbox = "fifo"}. */
   @AutoService(MailboxProvider.class)
   public static class Provider implements MailboxProvider {
     @Override

@@ -33,8 +33,7 @@ public interface Mailbox {
   void receive(Arrival update, Context run);
 
   /**
-   * Looks at the run again. While updates or answers wait, this is called after every event: an
-   * update, a worker that joins or leaves, or the time of {@link Context#wakeAt}.
+   * Lets the mailbox act without a new update. While updates or answers wait, the run calls this after every event: an update, a worker that joins or leaves, or the time of {@link Context#wakeAt}.
    */
   default void wake(Context run) {}
 
@@ -48,9 +47,7 @@ public interface Mailbox {
   }
 
   /**
-   * Whether it reads {@link Arrival#values} or applies a result of its own. Return false if it only
-   * decides when and with what weight updates are applied. They can then travel in slices between
-   * the members, and reach {@link Context#model} only at the end of their exchange.
+   * Whether the mailbox reads {@link Arrival#values} or applies a result of its own. Return false if it only decides when and with what weight updates are applied. Updates can then travel in the direct exchange, and reach {@link Context#model} only when that exchange ends.
    */
   default boolean readsValues() {
     return true;
@@ -60,16 +57,22 @@ public interface Mailbox {
   interface Arrival {
     PeerId sender();
 
-    /** The local steps that it sums up. */
+    /**
+     * The number of local steps in the update.
+     */
     int steps();
 
     /** The version of the model from which those steps began. */
     long baseVersion();
 
-    /** The versions that the model had gained since then, when the update arrived. */
+    /**
+     * The versions that the model gained between {@link #baseVersion} and the update's arrival.
+     */
     long staleness();
 
-    /** When it arrived, on the clock of {@link Context#now}. */
+    /**
+     * The time of arrival, on the clock of {@link Context#now}.
+     */
     double at();
 
     /** The weight that {@code outer.weight}, the staleness policy and clipping give it. */
@@ -144,8 +147,7 @@ public interface Mailbox {
     void answer(PeerId worker);
 
     /**
-     * Has {@link Mailbox#wake} called at that time, in place of an earlier deadline. The deadline
-     * lapses when no update and no answer waits.
+     * Schedules a call of {@link Mailbox#wake}, which replaces any earlier deadline. The deadline lapses when no update and no answer waits.
      */
     void wakeAt(double time);
 

@@ -32,7 +32,6 @@ public final class MergingQueue implements UpdateQueue {
   private final int period;
   private long counter;
 
-  /** A queue for a momentum period of {@code options.period()}. */
   public MergingQueue(QueueOptions options) {
     this.capacity = options.capacity();
     this.period = options.period();
@@ -114,7 +113,6 @@ public final class MergingQueue implements UpdateQueue {
     return n;
   }
 
-  /** {@code estafette.mailbox = "delayed-nesterov"}. */
   @AutoService(MailboxProvider.class)
   public static final class Provider implements MailboxProvider {
     @Override

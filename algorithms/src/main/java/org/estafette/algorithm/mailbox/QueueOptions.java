@@ -59,7 +59,6 @@ public record QueueOptions(int capacity, int period, Map<String, String> values)
     return new QueueOptions(get(section, CAPACITY), period, section);
   }
 
-  /** With this capacity and period, and no other keys. */
   public static QueueOptions of(int capacity, int period) {
     return new QueueOptions(capacity, period, Map.of());
   }

@@ -17,7 +17,9 @@ import org.estafette.algorithm.method.StrategyKind;
  * </pre>
  */
 public record SynchronousRound() implements Mailbox {
-  /** The update waits at the barrier, which a worker's death can lift too: see {@link #wake}. */
+  /**
+   * Leaves the update at the barrier. {@link #wake} lifts that, also after a worker's death.
+   */
   @Override
   public void receive(Arrival update, Context run) {}
 
@@ -35,7 +37,6 @@ public record SynchronousRound() implements Mailbox {
     run.unanswered().forEach(run::answer);
   }
 
-  /** {@code estafette.mailbox = "sync"}. */
   @AutoService(MailboxProvider.class)
   public static final class Provider implements MailboxProvider {
     @Override

@@ -21,7 +21,6 @@ public final class AdamOuter implements OuterOptimizer {
   private final FlatVector v;
   private long counter;
 
-  /** AdamW for vectors of {@code length} elements; the moments start at 0. */
   public AdamOuter(
       double rate,
       double beta1,
@@ -82,7 +81,6 @@ public final class AdamOuter implements OuterOptimizer {
     return Double.NaN;
   }
 
-  /** {@code outer.rule = "adamw"}. */
   @AutoService(OuterProvider.class)
   public static final class Provider implements OuterProvider {
     /** Adam's step size is about the rate, regardless of the pushes' norm. */

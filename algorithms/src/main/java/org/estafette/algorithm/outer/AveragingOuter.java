@@ -21,7 +21,6 @@ public final class AveragingOuter implements OuterOptimizer {
   private final FlatVector[] one = new FlatVector[1];
   private final double[] weight = new double[1];
 
-  /** Wraps an optimizer; the average starts with the first push. */
   public AveragingOuter(OuterOptimizer delegate, double decay, long length, Precision precision) {
     this.delegate = delegate;
     this.decay = decay;

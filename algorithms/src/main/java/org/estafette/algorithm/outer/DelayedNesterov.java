@@ -31,7 +31,6 @@ import org.estafette.kernel.LinearStep;
  */
 public record DelayedNesterov(double rate, double decay, int period, double spread)
     implements Mailbox, OuterRule {
-  /** Checks all values. */
   public DelayedNesterov {
     Rules.check(rate, decay, period);
     if (!(spread >= 0 && spread <= 1.0 / period + 1e-12)) {
@@ -44,7 +43,9 @@ public record DelayedNesterov(double rate, double decay, int period, double spre
     }
   }
 
-  /** Nobody waits: the buffer b stands for the other workers. */
+  /**
+   * Answers at once, because the buffer b stands in for a wait for the other workers.
+   */
   @Override
   public void receive(Arrival update, Context run) {
     run.apply(update, update.weight());
@@ -76,7 +77,6 @@ public record DelayedNesterov(double rate, double decay, int period, double spre
     return weight * rate / (period * (1 - decay));
   }
 
-  /** {@code outer.rule = "delayed-nesterov"}, which the mailbox of that name selects. */
   @AutoService(OuterProvider.class)
   public static final class Provider extends LinearProvider {
     private static final Option<Double> SPREAD =

@@ -6,14 +6,12 @@ import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 
 /**
- * Parameters that outer steps leave bit-identical, in x and in the optimizer's vectors. They are
- * put aside and back, which works with every rule.
+ * Keeps some parameters bit-identical through outer steps, in x and in the optimizer's vectors. They are saved before each step and restored after it, which works with every rule.
  */
 public final class Frozen {
   private final Coverage parameters;
   private final List<FlatVector> aside;
 
-  /** Allocates its copies at the first step. */
   public Frozen(Coverage parameters) {
     this(parameters, new ArrayList<>());
   }
@@ -23,7 +21,9 @@ public final class Frozen {
     this.aside = aside;
   }
 
-  /** Freezes others instead, and reuses the copies: only the garbage collector would free them. */
+  /**
+   * Freezes other parameters instead. The buffers are reused, since only a garbage collection would free them.
+   */
   public Frozen replacedBy(Coverage others) {
     return new Frozen(others, aside);
   }

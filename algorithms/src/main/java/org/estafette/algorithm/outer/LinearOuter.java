@@ -48,7 +48,9 @@ public final class LinearOuter implements OuterOptimizer {
     return momentum == null && buffer == null;
   }
 
-  /** Counts a step that {@link #isPlain}, and returns that multiple, for the caller to subtract. */
+  /**
+   * Counts a step of a {@linkplain #isPlain plain} rule, and returns the multiple of the push that the caller must subtract.
+   */
   public double plainStep(double weight) {
     return rule.step(counter++, weight).fromGradient();
   }

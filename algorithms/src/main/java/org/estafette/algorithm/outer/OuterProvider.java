@@ -65,7 +65,6 @@ public interface OuterProvider extends MethodProvider {
       Map<String, String> options,
       int workers,
       OptionValues values) {
-    /** Copies the options. */
     public Request {
       options = Map.copyOf(options);
     }

@@ -17,7 +17,6 @@ public final class PhasedOuter implements OuterOptimizer {
   private final FlatVector[] result = new FlatVector[1];
   private long counter;
 
-  /** Starts at phase 0 of the first round. */
   public PhasedOuter(RoundStages phases, OuterOptimizer delegate) {
     this.phases = phases;
     this.delegate = delegate;

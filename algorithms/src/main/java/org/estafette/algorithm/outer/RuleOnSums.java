@@ -14,21 +14,20 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a linear outer rule on pushes whose values come later, and only as a weighted sum.
+ * Runs a linear outer rule in the direct exchange, where the values of pushes arrive later, and only as a weighted sum.
  *
  * <pre>
  * when a push is applied:  take the rule's step with Δ = 0, in which the momentum moves x
  * when the sum arrives:    add to x, m and b what these pushes would have added by now
  * </pre>
  *
- * <p>By linearity, the result is that of the rule if each of the pushes had been their weighted
- * mean. So each moves the model as far in the end as it would have alone.
+ * <p>By linearity, the result is that of the rule if each of the pushes had been their weighted mean. So each push moves the model as far in the end as it would have alone.
  */
 public final class RuleOnSums {
   /**
    * The step of one push.
    *
-   * @param counter the pushes before it
+   * @param counter the number of earlier pushes
    * @param factor of the push in the sum
    */
   public record Step(long counter, double weight, double factor) {}
@@ -37,8 +36,7 @@ public final class RuleOnSums {
   private final @Nullable AveragingOuter averaging;
 
   /**
-   * How far pushes of weight 1 move x within their own period. Members add a sum to their models as
-   * it is, so with this factor little is left for the server to send afterwards.
+   * How far a push of weight 1 moves x within its own period, on average. Members add a sum to their models unchanged, so with this factor little is left for the server to send afterwards.
    */
   private final double scale;
 
@@ -95,7 +93,7 @@ public final class RuleOnSums {
   }
 
   /**
-   * Takes in the sum of the pushes of these steps, each times its factor.
+   * Applies the sum of the pushes of these steps, in which each push is scaled by its factor.
    *
    * @param addSum adds a multiple of that sum to a vector
    */
@@ -110,14 +108,16 @@ public final class RuleOnSums {
     }
   }
 
-  /** Replays the steps since the first of these on a single number, to find the sum's shares. */
+  /**
+   * Replays the rule on a scalar from the first of these steps on, to find the multiples of the sum that belong in x and in each of the rule's vectors.
+   */
   private void distribute(FlatVector x, List<Step> steps, ObjDoubleConsumer<FlatVector> addSum) {
     Map<Long, Double> weights =
         steps.stream()
             .filter(step -> step.weight() != 0)
             .collect(Collectors.toMap(Step::counter, step -> Math.abs(step.weight())));
     if (weights.isEmpty()) {
-      // Such a sum holds only what rounding has left of earlier ones.
+      // A sum without weights holds only the rounding errors of earlier sums.
       weights = Map.of(outer.counter() - 1, 1.0);
     }
     LinearOuter probe = probe(Collections.min(weights.keySet()));

@@ -33,7 +33,6 @@ public final class Rules {
 
   /** x ← x − ε·g. With ε = 1 on the mean of a round, this is FedAvg. */
   public record Sgd(double rate) implements OuterRule {
-    /** Checks the rate. */
     public Sgd {
       check(rate, 0, 1);
     }
@@ -58,7 +57,6 @@ public final class Rules {
       return weight * rate;
     }
 
-    /** {@code outer.rule = "sgd"}. */
     @AutoService(OuterProvider.class)
     public static final class Provider extends LinearProvider {
       @Override
@@ -75,7 +73,6 @@ public final class Rules {
 
   /** Heavy-ball: m ← βm + g; x ← x − ε·m. */
   public record HeavyBall(double rate, double decay) implements OuterRule {
-    /** Checks rate and decay. */
     public HeavyBall {
       check(rate, decay, 1);
     }
@@ -100,7 +97,6 @@ public final class Rules {
       return weight * rate / (1 - decay);
     }
 
-    /** {@code outer.rule = "heavy-ball"}. */
     @AutoService(OuterProvider.class)
     public static final class Provider extends LinearProvider {
       @Override
@@ -117,7 +113,6 @@ public final class Rules {
 
   /** Nesterov as in PyTorch: m ← βm + g; x ← x − ε(g + β·m). */
   public record Nesterov(double rate, double decay) implements OuterRule {
-    /** Checks rate and decay. */
     public Nesterov {
       check(rate, decay, 1);
     }
@@ -142,7 +137,6 @@ public final class Rules {
       return weight * rate / (1 - decay);
     }
 
-    /** {@code outer.rule = "nesterov"}. */
     @AutoService(OuterProvider.class)
     public static final class Provider extends LinearProvider {
       @Override
@@ -163,7 +157,6 @@ public final class Rules {
    * parameters do not change.
    */
   public record BufferedNesterov(double rate, double decay, int period) implements OuterRule {
-    /** Checks all values. */
     public BufferedNesterov {
       check(rate, decay, period);
     }
@@ -192,7 +185,6 @@ public final class Rules {
       return weight * rate / (period * (1 - decay));
     }
 
-    /** {@code outer.rule = "buffered-nesterov"}. */
     @AutoService(OuterProvider.class)
     public static final class Provider extends LinearProvider {
       @Override
@@ -225,7 +217,6 @@ public final class Rules {
 
   /** FedBuff (Nguyen et al., 2022): x ← x − (η_g/K)·Σ of K weighted pushes; no momentum. */
   public record FedBuff(double rate, int period) implements OuterRule {
-    /** Checks all values. */
     public FedBuff {
       check(rate, 0, period);
     }
@@ -253,7 +244,6 @@ public final class Rules {
       return weight * rate / period;
     }
 
-    /** {@code outer.rule = "fedbuff"}. */
     @AutoService(OuterProvider.class)
     public static final class Provider extends LinearProvider {
       @Override

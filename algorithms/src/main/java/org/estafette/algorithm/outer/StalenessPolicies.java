@@ -20,7 +20,6 @@ public final class StalenessPolicies {
 
   private StalenessPolicies() {}
 
-  /** Provides {@code constant}. */
   @AutoService(StalenessProvider.class)
   public static final class ConstantProvider implements StalenessProvider {
     @Override
@@ -34,7 +33,6 @@ public final class StalenessPolicies {
     }
   }
 
-  /** Provides {@code polynomial}. */
   @AutoService(StalenessProvider.class)
   public static final class PolynomialProvider implements StalenessProvider {
     @Override
@@ -48,7 +46,6 @@ public final class StalenessPolicies {
     }
   }
 
-  /** Provides {@code critical}. */
   @AutoService(StalenessProvider.class)
   public static final class CriticalProvider implements StalenessProvider {
     @Override

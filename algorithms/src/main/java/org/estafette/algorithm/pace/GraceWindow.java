@@ -17,7 +17,6 @@ package org.estafette.algorithm.pace;
  */
 public record GraceWindow(
     double seconds, double share, double slack, boolean predictive, int quorum, int together) {
-  /** No window. */
   public static final GraceWindow NONE = new GraceWindow(0, false);
 
   /** A window of fixed length. */
@@ -47,7 +46,6 @@ public record GraceWindow(
     return new GraceWindow(0, 0, share, false, 0, 0);
   }
 
-  /** Checks the seconds. */
   public GraceWindow {
     if (!(seconds >= 0)) {
       throw new IllegalArgumentException("grace seconds=" + seconds + " (expected >= 0)");

@@ -86,7 +86,6 @@ public interface LocalSteps {
    * leaves no gap and no overlap.
    */
   record Share(double from, double to) {
-    /** The whole interval. */
     public static final Share WHOLE = new Share(0, 1);
   }
 
@@ -130,7 +129,6 @@ public interface LocalSteps {
 
   /** The same H for all. */
   record Fixed(int fastest) implements LocalSteps {
-    /** Checks H. */
     public Fixed {
       check(fastest);
     }
@@ -145,7 +143,6 @@ public interface LocalSteps {
       return "fixed count";
     }
 
-    /** {@code local-steps.schedule = "fixed"}. */
     @AutoService(LocalStepsProvider.class)
     public static final class Provider implements LocalStepsProvider {
       @Override
@@ -170,7 +167,6 @@ public interface LocalSteps {
     private static final double ROUNDING = 1e-9;
     private static final int PROBE = 10;
 
-    /** Checks the ranges. */
     public Dynamic {
       check(fastest);
       if (least < 1 || least > fastest) {
@@ -193,7 +189,6 @@ public interface LocalSteps {
       return measured ? "by measured speed" : "speed not known yet";
     }
 
-    /** {@code local-steps.schedule = "dylu"}. */
     @AutoService(LocalStepsProvider.class)
     public static final class Provider implements LocalStepsProvider {
       /** At most {@code local-steps.count}. */
@@ -217,14 +212,11 @@ public interface LocalSteps {
   }
 
   /**
-   * As few steps as exchanges allow, since workers that merge often learn more from each step. The
-   * fastest worker's H doubles until an exchange takes at most {@code share} of a round; doubling
-   * keeps small changes in the measured cost from changing H. Slower workers take fewer steps, so
-   * that all rounds last about as long.
+   * As few steps as exchanges allow, since workers that merge often learn more from each step. The fastest worker's H doubles until an exchange takes at most {@code share} of a round; doubling keeps small changes in the measured cost from changing H. Slower workers take fewer steps, so that all rounds last about as long.
    *
    * @param minSteps H if exchanges cost nothing
    * @param share of a round that an exchange may take
-   * @param shareAlone the same while there is only one worker, which has nobody to merge with
+   * @param shareAlone that share while there is only one worker, which has nobody to merge with
    * @param usesAll see {@link LocalSteps#usesAll}
    * @param longestRoundAlone see {@link LocalSteps#longestRoundAlone}
    */
@@ -235,10 +227,11 @@ public interface LocalSteps {
     private static final int MAX_PER_SLOWEST_STEP = 100;
     private static final double LATE = 0.3;
 
-    /** A node that joins so shortly before the end gains the run next to nothing. */
+    /**
+     * A node that joins within so many last seconds gains the run next to nothing.
+     */
     private static final double LAST_SECONDS = 30;
 
-    /** Checks the range. */
     public ByCost {
       check(minSteps);
     }
@@ -283,7 +276,8 @@ public interface LocalSteps {
       // Ever shorter last rounds would idle a worker whose steps are quicker than an exchange.
       boolean endsSoon = now.exchange() * speed > 1 && now.left() <= LAST_SECONDS * speed;
       while (fastest < MAX_STEPS) {
-        // A node may join during a lone worker's long round, so that leaves half of the rest.
+        // A node may join during a lone worker's long round, so such a round takes at most half of
+        // the remaining steps.
         boolean mayBeLong =
             alone && (shareAlone > share || endsSoon || 2L * fastest <= now.left() / 2);
         if (!(now.exchange() * fastestSpeed > (mayBeLong ? shareAlone : share) * fastest)) {
@@ -300,7 +294,6 @@ public interface LocalSteps {
       return measured ? "by measured speed and exchange" : "speed not known yet";
     }
 
-    /** {@code local-steps.schedule = "by-cost"}. */
     @AutoService(LocalStepsProvider.class)
     public static final class Provider implements LocalStepsProvider {
       private static final Option<Double> SHARE =
@@ -354,7 +347,6 @@ public interface LocalSteps {
    * @param batches batches of the model's size that all workers together process for a step
    */
   record GlobalBatch(int updates, int batches) implements LocalSteps {
-    /** Checks the numbers. */
     public GlobalBatch {
       check(updates);
       if (batches < 1) {
@@ -384,7 +376,6 @@ public interface LocalSteps {
       return "its share of the global batch";
     }
 
-    /** {@code local-steps.schedule = "global-batch"}. */
     @AutoService(LocalStepsProvider.class)
     public static final class Provider implements LocalStepsProvider {
       private static final Option<Integer> BATCHES =

@@ -8,7 +8,6 @@ import org.estafette.algorithm.method.OptionValues;
 public final class ShardChoices {
   private ShardChoices() {}
 
-  /** Provides {@code own}. */
   @AutoService(ShardChoiceProvider.class)
   public static final class OwnProvider implements ShardChoiceProvider {
     @Override
@@ -22,7 +21,6 @@ public final class ShardChoices {
     }
   }
 
-  /** Provides {@code least-visited}. */
   @AutoService(ShardChoiceProvider.class)
   public static final class LeastVisitedProvider implements ShardChoiceProvider {
     @Override
@@ -36,7 +34,6 @@ public final class ShardChoices {
     }
   }
 
-  /** Provides {@code proportional}. */
   @AutoService(ShardChoiceProvider.class)
   public static final class ProportionalProvider implements ShardChoiceProvider {
     @Override

@@ -29,14 +29,11 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes any {@link Peer} follow the {@link PeerLedger} of its run. On shared data it trains only on
- * the samples that are assigned to it, and once it is leaving it begins no further steps.
+ * Makes any {@link Peer} follow the {@link PeerLedger} of its run. On shared data the worker trains only on the samples that are assigned to it, and once it is leaving it begins no further steps.
  *
- * <p>Its neighbours may still wait for it, or lack its last work. So a worker without steps goes on
- * with empty rounds, which last as long as its last real one and are not reported.
+ * <p>The worker's neighbours may still wait for it, or lack its last work. So a worker without steps goes on with empty rounds, which last as long as its last real one and are not reported.
  *
- * <p>It discards an update that is too large to be sound before any neighbour gets it. Once the
- * {@link PeerMembership} has left it out, it only takes a trial step now and then.
+ * <p>An update that is too large to be sound is discarded before any neighbour gets it. A worker that the {@link PeerMembership} has left out only takes a trial step now and then.
  */
 public final class CoordinatedPeer implements Peer {
   private static final String EMPTY_ROUND = "empty-round";
@@ -58,7 +55,7 @@ public final class CoordinatedPeer implements Peer {
     void leaving(boolean idle);
 
     /**
-     * The worker's round is long. If it {@link PeerMembership#isAwaited}, all {@link #keepWaiting}.
+     * Reports that a long round is still running. If the worker {@link PeerMembership#isAwaited}, all peers {@link #keepWaiting}.
      */
     void stillTraining();
 
@@ -98,20 +95,26 @@ public final class CoordinatedPeer implements Peer {
   private long lastAssignedDone;
   private long assignedInTraining;
 
-  /** The round that the peer has asked for last; −1 before the first. */
+  /**
+   * The round that the wrapped peer last asked to train; −1 before the first.
+   */
   private long asked = -1;
 
   private Trainer trainer = Trainer.FREE;
   private long reportedRound;
   private long sequence;
 
-  /** The newest message that it has sent for an average, and not in answer to a request. */
+  /**
+   * The sequence number of the newest message sent for an average, and not on request.
+   */
   private long exchanged;
 
   private double seconds = 1;
   private double rate;
 
-  /** Whether it takes no further steps. */
+  /**
+   * Whether the worker takes no further steps.
+   */
   private boolean resting;
 
   private boolean leaving;
@@ -120,10 +123,14 @@ public final class CoordinatedPeer implements Peer {
   private TrainOrder lastOrder = new TrainOrder(1, 0, 0, 0, 1);
   private @Nullable RoundPace pace;
 
-  /** What a whole batch took in the latest round; infinite before the first. */
+  /**
+   * The seconds per whole batch in the latest round; infinite before the first.
+   */
   private double batchSeconds = Double.POSITIVE_INFINITY;
 
-  /** The seconds for which it may still announce the present round. After that it is stuck. */
+  /**
+   * The seconds for which the worker may still report that it is training. Then it counts as stuck.
+   */
   private double patience;
 
   /** The timeout of the present wait for neighbours; 0 while it does not wait. */
@@ -141,9 +148,8 @@ public final class CoordinatedPeer implements Peer {
   /**
    * Owns {@code peer} from now on.
    *
-   * @param longestStep the most that a sound step moves a parameter, as a root mean square; 0 if
-   *     that is not known
-   * @param noticeSeconds between its notices that it is still training; infinite for none
+   * @param longestStep the farthest that a sound step moves the parameters, as a root mean square; 0 if that is not known
+   * @param noticeSeconds the interval between reports that it is still training; infinite for none
    */
   public CoordinatedPeer(
       Peer peer, Steps steps, double longestStep, double noticeSeconds, Reports reports) {
@@ -155,7 +161,9 @@ public final class CoordinatedPeer implements Peer {
     this.reports = reports;
   }
 
-  /** Shows that observer what it does from now on, if it has a mailbox. */
+  /**
+   * Attaches an observer, if the wrapped peer is a {@link PeerWorker}.
+   */
   public void observedBy(PeerObserver observer) {
     if (peer instanceof PeerWorker worker) {
       worker.observedBy(observer);
@@ -234,8 +242,7 @@ public final class CoordinatedPeer implements Peer {
   }
 
   /**
-   * Begins the timeout for the neighbours' messages anew, because some worker is still training. It
-   * need not be a neighbour: the neighbours may be waiting for it themselves.
+   * Restarts the timeout for the neighbours' messages, because some worker is still training. That worker need not be a neighbour, since the neighbours may be waiting for it themselves.
    */
   public void keepWaiting(Effects effects) {
     if (timeout > 0 && !leftOut) {
@@ -256,7 +263,9 @@ public final class CoordinatedPeer implements Peer {
         : null;
   }
 
-  /** Ends its part in the graph. If it is called back, it joins as a new worker. */
+  /**
+   * Takes the worker out of the graph. If it is called back, it joins as a new worker.
+   */
   public void leaveOut(Effects effects) {
     if (leftOut) {
       return;
@@ -298,7 +307,7 @@ public final class CoordinatedPeer implements Peer {
   }
 
   /**
-   * Takes all its rounds that the ledger has not counted yet; none if no steps are left.
+   * Sets all of the worker's rounds that the ledger has not counted yet; none if no steps are left.
    *
    * @param reminder whether to repeat the reports of those that are done
    */
@@ -322,7 +331,9 @@ public final class CoordinatedPeer implements Peer {
     sayLeaving();
   }
 
-  /** Its trainer has ended. It goes on with empty rounds, which pass its last work on. */
+  /**
+   * Stops training because the data has run out. Empty rounds still pass the last work on.
+   */
   public void outOfData(Effects effects) {
     rest(true, effects);
   }
@@ -383,7 +394,9 @@ public final class CoordinatedPeer implements Peer {
     }
   }
 
-  /** To the method this is a step whose gradient is zero. */
+  /**
+   * Ends an empty round, which the method sees as a step with a gradient of zero.
+   */
   private void endEmptyRound(double at, Effects effects) {
     if (trainer != Trainer.IN_EMPTY_ROUND) {
       return;
@@ -396,7 +409,9 @@ public final class CoordinatedPeer implements Peer {
     peer.on(new Event.RoundTrained(asked, none, seconds, zero, false, at), new Observed(effects));
   }
 
-  /** Whether its parameters are the run's; a worker that joins must fetch them first. */
+  /**
+   * Whether the worker has the run's parameters, which a joining worker must fetch first.
+   */
   public boolean hasModel() {
     return asked >= 0 && !leftOut;
   }
@@ -445,7 +460,9 @@ public final class CoordinatedPeer implements Peer {
       this.driver = driver;
     }
 
-    /** Null unless the worker chooses its steps itself. */
+    /**
+     * Places the order in the run's data and schedule; null unless the worker chooses its steps.
+     */
     private @Nullable TrainOrder inRun(@Nullable TrainOrder order) {
       return order != null && !resting && steps instanceof Steps.Own own
           ? own.inRun().apply(order)

@@ -42,7 +42,9 @@ final class Inbox {
    */
   private final Map<PeerId, Integer> finished = new HashMap<>();
 
-  /** Workers that joined after this one and have not sent it anything yet. */
+  /**
+   * Workers that joined after this one and have not sent it anything yet.
+   */
   private final Set<PeerId> newcomers = new TreeSet<>();
 
   private int lookAhead = LOOK_AHEAD;
@@ -112,7 +114,7 @@ final class Inbox {
     for (IncomingEdge e : edges.values()) {
       e.expected = !newcomers.contains(e.id);
       if (!e.expected && !e.waiting.isEmpty() && e.waiting.getFirst().generation() == generation) {
-        // It learnt of this generation earlier and has already sent something.
+        // The newcomer learnt of this generation first, and has already sent a message.
         e.expected = true;
         e.since = e.waiting.getFirst().position();
         newcomers.remove(e.id);
@@ -157,7 +159,7 @@ final class Inbox {
   /**
    * Queues a message that {@link MessageValidator#check} has accepted.
    *
-   * @param mailbox gets it at once if it has missed its round
+   * @param mailbox gets the message at once if that has missed its round
    */
   void keep(Header h, ExchangeTag tag, Lease values, Consumer<Arrival> mailbox) {
     boolean late =
@@ -279,7 +281,9 @@ final class Inbox {
     return w.generation() == context.generation && (async || w.position() <= need);
   }
 
-  /** After a lost message, one end of an edge may consider it closed while the other does not. */
+  /**
+   * Whether the current exchange expects the message. After a lost message, one end of an edge may consider it closed while the other does not.
+   */
   private boolean isOfThisExchange(IncomingEdge e, Waiting w) {
     return async || e.source && w.position() == need && method.exchangesWith(e.id);
   }
@@ -346,7 +350,6 @@ final class Inbox {
     return fresh;
   }
 
-  /** Number of queued messages. */
   int size() {
     int size = 0;
     for (IncomingEdge e : edges.values()) {
@@ -390,7 +393,6 @@ final class Inbox {
     }
   }
 
-  /** Releases all queued messages. */
   void clear() {
     edges.values().forEach(IncomingEdge::clear);
   }

@@ -72,7 +72,9 @@ final class IncomingEdge {
   /** Sorted by generation, position and part. */
   final List<Waiting> waiting = new ArrayList<>(2);
 
-  /** Those of {@link #waiting} that the mailbox has got. */
+  /**
+   * The messages of {@link #waiting} that the mailbox has been offered.
+   */
   final List<Waiting> offered = new ArrayList<>(2);
 
   /** Newest position used in this generation, for each part. */
@@ -203,7 +205,6 @@ final class IncomingEdge {
     }
   }
 
-  /** Releases all queued messages. */
   void clear() {
     waiting.forEach(w -> w.lease().close());
     waiting.clear();

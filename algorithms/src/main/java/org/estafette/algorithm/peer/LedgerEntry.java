@@ -16,14 +16,13 @@ public sealed interface LedgerEntry {
   record Round(int slot, long round, int shard, long first, long samples) {}
 
   /**
-   * The count begins, or goes back to a mean.
+   * The count begins, or rolls back to a saved mean of the workers' models.
    *
    * @param version the rounds in that mean
-   * @param samples that are in it
-   * @param open the samples that it lacks although it has later ones
+   * @param samples the samples in that mean
+   * @param open the samples that the mean lacks although it has later ones
    * @param batch the samples of a whole step
-   * @param shards n, where step k of shard s is step k·n + s of the data; 0 if the workers share no
-   *     data, so that samples are only counted
+   * @param shards n, where step k of shard s is step k·n + s of the data; 0 if the workers share no data, so that samples are only counted
    */
   record Restored(long version, long samples, List<Range> open, int batch, int shards)
       implements LedgerEntry {}
@@ -39,7 +38,9 @@ public sealed interface LedgerEntry {
    */
   record Repeated(int shard, long step) implements LedgerEntry {}
 
-  /** The scripts have left the loops before that sample, so nobody gets what is left of them. */
+  /**
+   * The scripts have left the loops before that sample, so the rest of those is never assigned.
+   */
   record Skipped(long before) implements LedgerEntry {}
 
   /**

@@ -19,7 +19,9 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the mailbox of a {@link PeerWorker}, shows it the run, and does what it decides. */
+/**
+ * The {@link PeerMailbox.Peers} of a {@link PeerWorker}: calls its mailbox, and carries out the decisions.
+ */
 final class MailboxContext implements PeerMailbox.Peers {
   static final String DEADLINE = "mailbox";
 
@@ -134,7 +136,9 @@ final class MailboxContext implements PeerMailbox.Peers {
     return new IllegalStateException(context.method.getClass().getName() + " " + what);
   }
 
-  /** Rounding may let a timer fire just before its deadline. */
+  /**
+   * Never earlier than a deadline that has fired, which rounding could otherwise cause.
+   */
   @Override
   public double now() {
     return Math.max(context.now, reached);

@@ -22,10 +22,14 @@ import org.estafette.algorithm.ledger.Samples;
  * the models of other workers.
  */
 final class ModelHolders {
-  /** A neighbour's report names a message that is at most so many of its sender's rounds old. */
+  /**
+   * A neighbour's report names a message that is at most so many of its sender's rounds old.
+   */
   private static final int REMEMBERED_ROUNDS = 4;
 
-  /** A clock's entry has a message's sequence number in these bits, and its sender's stay above. */
+  /**
+   * The low bits of a clock's entry hold a sequence number. The high bits count the holders so far, so that a reused index gets higher entries.
+   */
   private static final int SEQUENCE_BITS = 40;
 
   private static final long[] NOTHING = {};
@@ -36,14 +40,18 @@ final class ModelHolders {
     READY_TO_GO
   }
 
-  /** A worker's clock after a round, which holds for its messages above {@code sent}. */
+  /**
+   * A worker's clock after a round. It describes the worker's messages numbered above {@code sent}.
+   */
   private record Clock(long round, long sent, long[] heard) {}
 
   /** A worker from the moment that it has the model, until it is gone. */
   static final class Holder {
     final PeerId id;
 
-    /** Its place in all clocks. A later holder may get the place, with a higher {@link #base}. */
+    /**
+     * The holder's index in all clocks. A later holder may reuse it, with a higher {@link #base}.
+     */
     private final int index;
 
     private final long base;
@@ -101,7 +109,9 @@ final class ModelHolders {
   private long stays;
   private int forgetAt;
 
-  /** The worker has the model. */
+  /**
+   * Records that the worker has the model.
+   */
   Holder add(PeerId worker) {
     Holder known = holders.get(worker);
     if (known != null) {
@@ -135,7 +145,7 @@ final class ModelHolders {
       }
     }
     if (receipt.averaged().isEmpty() && round.fresh() > 0) {
-      // Some peers of users do not say whose messages they have used.
+      // A user's own peer may not report whose messages it has used, so it is taken to have all.
       heard = Arrays.copyOf(heard, Math.max(heard.length, placesInUse()));
       for (Counted counted : spreading) {
         heard[counted.by.index] =
@@ -152,7 +162,9 @@ final class ModelHolders {
     return spreading.stream().mapToInt(round -> round.by.index + 1).max().orElse(0);
   }
 
-  /** The later of each two entries. The first array is overwritten if it is long enough. */
+  /**
+   * The elementwise maximum of two clocks. The first array is overwritten if it is long enough.
+   */
   private static long[] merged(long[] into, long[] other) {
     long[] both = into.length < other.length ? Arrays.copyOf(into, other.length) : into;
     for (int i = 0; i < other.length; i++) {
@@ -165,7 +177,9 @@ final class ModelHolders {
     spreading.add(round);
   }
 
-  /** Forgets the rounds that every holder has, whenever their number has doubled. */
+  /**
+   * Forgets the rounds that every holder has. To save time, it looks only when the list has doubled.
+   */
   void forgetSpread() {
     if (spreading.size() > forgetAt) {
       spreading.removeIf(
@@ -186,7 +200,9 @@ final class ModelHolders {
     return passedOn(worker, List.of());
   }
 
-  /** The same if these workers go too. */
+  /**
+   * Like {@link #passedOn(PeerId)}, if the workers in {@code going} leave too.
+   */
   boolean passedOn(PeerId worker, List<PeerId> going) {
     Holder holder = holders.get(worker);
     return holder == null
@@ -211,7 +227,9 @@ final class ModelHolders {
     return lost;
   }
 
-  /** The holders are being asked for their models. */
+  /**
+   * Records the clocks at the moment when the holders are asked for their models.
+   */
   void beginMean() {
     asked = Set.copyOf(holders.values());
     asked.forEach(holder -> holder.heardBeforeMean = holder.heard());
@@ -256,7 +274,9 @@ final class ModelHolders {
     return ids(h -> h.stay == Stay.READY_TO_GO);
   }
 
-  /** Those who are leaving, and whose work the workers who stay have received. */
+  /**
+   * The leaving workers whose work has reached workers that stay.
+   */
   List<PeerId> relieved() {
     return allLeave() ? List.of() : ids(h -> h.stay == Stay.READY_TO_GO && passedOn(h.id));
   }
@@ -274,7 +294,6 @@ final class ModelHolders {
     return those(condition).stream().map(holder -> holder.id).toList();
   }
 
-  /** Begins anew, without workers. */
   void clear() {
     holders.clear();
     spreading.clear();

@@ -52,7 +52,9 @@ final class Outbox {
     }
   }
 
-  /** Lets the mailbox pass on what follows from so many local steps. */
+  /**
+   * Allows the mailbox to send the messages of that round, until {@link #close}.
+   */
   void open(long absoluteRound, int localSteps) {
     round = absoluteRound;
     steps = localSteps;

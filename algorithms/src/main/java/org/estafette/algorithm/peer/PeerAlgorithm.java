@@ -7,8 +7,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
 
 /**
- * What a {@link PeerWorker} tells and asks a decentralised method apart from its updates. The
- * defaults suit a method that exchanges whole models once a round.
+ * The part of a decentralised method that does not handle updates: what a {@link PeerWorker} tells it and asks it. The defaults suit a method that exchanges whole models once a round.
  */
 @API(status = API.Status.STABLE)
 public sealed interface PeerAlgorithm extends AutoCloseable permits PeerMailbox, PeerMethod {

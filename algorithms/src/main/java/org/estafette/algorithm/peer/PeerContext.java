@@ -61,7 +61,6 @@ final class PeerContext {
     this.x = x;
   }
 
-  /** Begins to handle an event. */
   void during(double at, Effects ofEvent) {
     now = at;
     effects = ofEvent;
@@ -76,7 +75,9 @@ final class PeerContext {
     return Objects.requireNonNull(effects);
   }
 
-  /** Its neighbours in the next exchange. */
+  /**
+   * The worker's neighbours in the next exchange.
+   */
   Neighbourhood neighbourhood() {
     return Objects.requireNonNull(around);
   }
@@ -98,12 +99,16 @@ final class PeerContext {
     return next;
   }
 
-  /** A header without a sequence number, for decisions about its own round. */
+  /**
+   * A header without a sequence number, for decisions about the worker's own round.
+   */
   Header localHeader(long absoluteRound) {
     return new Header(plan.run(), self, incarnation, 0, generation, tick, absoluteRound);
   }
 
-  /** The header of its next message. */
+  /**
+   * The header of the worker's next message.
+   */
   Header header(long absoluteRound) {
     return new Header(plan.run(), self, incarnation, ++sequence, generation, tick, absoluteRound);
   }

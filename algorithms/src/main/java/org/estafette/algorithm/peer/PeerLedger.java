@@ -24,15 +24,14 @@ import org.estafette.algorithm.server.OpenSamples;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the rounds of a run without a server to its {@link RunCoordinator}, and sees to it that
- * each counted round is in the mean of the workers' models.
+ * Reports the rounds of a run without a server to its {@link RunCoordinator}, and ensures that each counted round is in the mean of the workers' models.
  *
- * <p>Rounds that only a dead worker had are withdrawn. A worker may leave once a worker who stays
- * has averaged its last model. If nobody stays, the coordinator takes the mean first. When the last
- * holder of the model is gone, the run goes back to the last mean, and so do its counts.
+ * <p>Rounds that only a dead worker had are withdrawn. A worker may leave once a worker who stays has averaged its last model. If nobody stays, the coordinator takes the mean first. When the last holder of the model is gone, the run rolls back to the last mean, and so do its counts.
  */
 public final class PeerLedger {
-  /** Takes the ledger's messages to the workers, and must not call it back. */
+  /**
+   * Takes the ledger's messages to the workers. An implementation must not call the ledger.
+   */
   public interface Workers {
     /** See {@link CoordinatedPeer#assign}. */
     void assign(PeerId worker, List<AssignedRound> rounds, boolean reminder);
@@ -56,9 +55,13 @@ public final class PeerLedger {
 
   /** How the work of a worker that leaves reaches those who stay. */
   public enum HandOver {
-    /** With one of its usual messages. */
+    /**
+     * A neighbour averages one of the leaving worker's usual messages.
+     */
     TO_NEIGHBOUR,
-    /** They start anew from the mean of all. */
+    /**
+     * The remaining workers restart from the mean of all models.
+     */
     THROUGH_MEAN
   }
 
@@ -92,13 +95,14 @@ public final class PeerLedger {
   /** See {@link #allGo()}. */
   private boolean allGo;
 
-  /** No sample from this one on has been handed out, unless they are dealt in stretches. */
+  /**
+   * No sample from this one on has been assigned, unless samples are assigned in stretches.
+   */
   private long reach;
 
   /** The rounds since a mean was begun; null if none is being taken. */
   private @Nullable List<Decision.Mixed> meanwhile;
 
-  /** For a run that goes on from {@code start}. */
   public PeerLedger(
       RunCoordinator coordinator,
       PeerProgress start,
@@ -155,7 +159,9 @@ public final class PeerLedger {
     }
   }
 
-  /** Goes on with that loop of the scripts. */
+  /**
+   * Begins that loop of the users' scripts.
+   */
   public void open(Loop loop, double at) {
     coordinator.open(loop);
     workers.entered(new LedgerEntry.Skipped(loop.start() * Loop.UNITS));
@@ -169,7 +175,6 @@ public final class PeerLedger {
     assignToIdle(at);
   }
 
-  /** See {@link PeerMembership#enter}. */
   void joined(List<KnownPeer> joined, Predicate<PeerId> hasModel, double at) {
     joined.forEach(m -> members.add(m.id));
     joined.stream().map(m -> m.id).filter(hasModel).forEach(holders::add);
@@ -193,7 +198,6 @@ public final class PeerLedger {
     return holders.passedOn(worker) && leaving().isEmpty() && hasHolderBesides(List.of(worker));
   }
 
-  /** The number of workers that it {@link #has}. */
   int size() {
     return members.size();
   }
@@ -203,20 +207,22 @@ public final class PeerLedger {
     return !holders.all().isEmpty();
   }
 
-  /** The same once these workers have gone. */
+  /**
+   * Whether a holder of the model remains once these workers have gone.
+   */
   boolean hasHolderBesides(List<PeerId> going) {
     return !going.containsAll(holders.all());
   }
 
   /**
-   * Which of these workers, who are out of data, can go without the loss of a round. Empty if
-   * nobody else trains on, so that only a mean can save their rounds.
+   * Which of these workers, who are out of data, can go without the loss of a round. Empty if nobody else trains on, so that only a mean can save their rounds.
    */
   public Optional<List<PeerId>> dispensable(List<PeerId> going) {
     if (!holders.anyStaysBesides(going)) {
       return Optional.empty();
     }
-    // Assigned samples are assigned again, and neighbours must not time out in every round.
+    // Workers may go at once if lost samples can be assigned again, or if their neighbours already
+    // time out waiting for them.
     return Optional.of(
         ahead.isPresent() || timedOut
             ? going
@@ -303,10 +309,9 @@ public final class PeerLedger {
   }
 
   /**
-   * Lets those go who need not wait any longer; returns whether the others wait for a mean. Call it
-   * after each change, unless a mean is being taken.
+   * Releases the leaving workers whose work is safe, and returns whether the other leaving workers need a mean first. Call it after each change, unless a mean is being taken.
    *
-   * @param paused whether no round will end, so that there is no use in waiting for one
+   * @param paused whether the run is paused, so that waiting for a round to end is of no use
    */
   public boolean settle(boolean paused, double at) {
     boolean current = inMean.rounds() == rounds;
@@ -319,7 +324,7 @@ public final class PeerLedger {
               : handOver == HandOver.THROUGH_MEAN ? holders.readyToGo() : List.of());
     }
     if (!paused && !holders.allReadyToGo()) {
-      return !current && !secured; // Their rounds may take longer than they can stay.
+      return !current && !secured; // A mean is taken now, since the workers may be stopped before their rounds end.
     }
     if (current) {
       releaseToMean(holders.leaving());
@@ -327,7 +332,9 @@ public final class PeerLedger {
     return !current;
   }
 
-  /** Returns whether the last mean lacks rounds of these workers. */
+  /**
+   * Releases these workers if the last mean has their rounds; returns true if it lacks some.
+   */
   private boolean handInThroughMean(List<PeerId> leaving) {
     if (!Collections.disjoint(leaving, aheadOfMean)) {
       return true;
@@ -414,7 +421,9 @@ public final class PeerLedger {
     return rounds.stream().mapToLong(part).sum();
   }
 
-  /** The workers are being asked for their models, and go on training. */
+  /**
+   * Begins a mean: the workers are asked for their models, and go on training.
+   */
   public void beginMean() {
     meanwhile = new ArrayList<>();
     holders.beginMean();
@@ -463,7 +472,9 @@ public final class PeerLedger {
     ahead.ifPresent(a -> a.assignToIdle(at));
   }
 
-  /** Call it every few seconds. */
+  /**
+   * Repeats assignments and reassigns overdue rounds. Call it every few seconds.
+   */
   public void tick(double at) {
     ahead.ifPresent(a -> a.tick(at));
   }

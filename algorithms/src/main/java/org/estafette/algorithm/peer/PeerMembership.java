@@ -26,16 +26,20 @@ import org.estafette.memory.Precision;
  */
 public final class PeerMembership {
   /**
-   * So many rounds in a row decide on NaN, which may be bad luck, and on the end of a quarantine.
+   * So many consecutive diverged rounds begin a quarantine, and so many good trials end one.
    */
   private static final int IN_A_ROW = 3;
 
-  /** Carries the decisions out, and must not call back. */
+  /**
+   * Carries the decisions out. An implementation must not call the membership or the ledger.
+   */
   public interface Workers extends PeerLedger.Workers {
     /** Takes the worker out of the graph; see {@link CoordinatedPeer#leaveOut}. */
     void leaveOut(PeerId worker);
 
-    /** Has the worker leave, and join anew. */
+    /**
+     * Makes a worker that was left out join anew.
+     */
     void callBack(PeerId worker);
 
     /** See {@link Peer#pace}. */
@@ -53,7 +57,7 @@ public final class PeerMembership {
   private final Map<PeerId, KnownPeer> peers = new TreeMap<>();
 
   /**
-   * @param usesAll whether no worker is too slow
+   * @param usesAll whether every worker takes part, however slow it is
    */
   public PeerMembership(
       PeerLedger ledger, PeerPaces paces, boolean usesAll, GuardPlan guard, Workers workers) {
@@ -77,7 +81,9 @@ public final class PeerMembership {
     markDispensable();
   }
 
-  /** The run's data needs its fastest worker, however fast those with extra steps are. */
+  /**
+   * Marks the workers that may be told to wait. If any worker takes extra steps, the fastest worker on the shared data must stay.
+   */
   private void markDispensable() {
     KnownPeer needed =
         ledger.coordinator().members().anyTakesExtraSteps()
@@ -98,8 +104,7 @@ public final class PeerMembership {
   }
 
   /**
-   * The first workers {@link #enter}. If their speeds are known already, they get their paces
-   * before any round is assigned, and those that are too slow are left out at once.
+   * Lets the first workers {@link #enter}. If their speeds are known already, they get their paces before any round is assigned, and those that are too slow are left out at once.
    */
   public void start(double at) {
     review();
@@ -121,7 +126,9 @@ public final class PeerMembership {
     review();
   }
 
-  /** Hands a round to {@link PeerLedger#finished}, unless it has cost its worker its place. */
+  /**
+   * Hands a round to {@link PeerLedger#finished}, unless its fault puts the worker in quarantine.
+   */
   public boolean finished(Decision.Mixed round, RoundReceipt receipt, double at) {
     KnownPeer peer = peers.get(round.worker());
     if (peer == null || !ledger.has(peer.id)) {
@@ -134,7 +141,8 @@ public final class PeerMembership {
     }
     double share = receipt.share();
     if (ledger.isNewcomer(peer.id)) {
-      // Once a round counts, the others would have to wait for it.
+      // A slow newcomer is left out before its first round counts, because the others would have to
+      // wait for it afterwards.
       peer.times.set(round.report().secondsPerStep() / share);
       review();
       leaveOutIfSlow(peer, at);
@@ -148,11 +156,12 @@ public final class PeerMembership {
     List<KnownPeer> heard = those(p -> p.place == Place.IN && p.rounds > 0);
     if (paces.isDue(heard, ledger.size(), round.fresh() == 0)) {
       review();
-      // The averages lack those who are not heard yet, so they must have no share in the weights.
+      // The averages lack workers that have not reported yet, so those get no share in the weights.
       paces.change(heard, workers::pace);
     }
     leaveOutIfSlow(peer, at);
-    // It may have been the first to get a slow neighbour's last round.
+    // This worker may be the first to hold a slow neighbour's last round, which frees that
+    // neighbour to be left out.
     those(p -> receipt.averaged().containsKey(p.id.slot())).forEach(p -> leaveOutIfSlow(p, at));
     return true;
   }
@@ -161,7 +170,9 @@ public final class PeerMembership {
     return peers.values().stream().filter(condition).toList();
   }
 
-  /** A worker that opposes the others is only named, as by a server: its data may just differ. */
+  /**
+   * Looks for outliers. As with a server, they are only reported, since their data may just differ.
+   */
   private void compare(PeerId worker, byte[] sketch) {
     if (!guard.outliers() || sketch.length != direction.length()) {
       return;
@@ -183,7 +194,7 @@ public final class PeerMembership {
             ? "its rounds produce NaN or infinity"
             : "its steps are far longer than the run's learning rate allows; check that machine and"
                 + " its own settings, such as inner.rate";
-    if (!diverged) { // A worker reports NaN itself.
+    if (!diverged) { // A worker reports its own NaN, so only other faults are reported here.
       refuse(worker, round.round(), fault, detail);
     }
     boolean othersPass =
@@ -251,7 +262,9 @@ public final class PeerMembership {
     return new ExchangeTimes(paces.roster.plan().fastestStep(), times);
   }
 
-  /** Plans anew, and calls those back that the plan has use for. */
+  /**
+   * Plans anew, and calls back the slow workers that the new plan can use.
+   */
   private void review() {
     markDispensable();
     paces.replan(peers.values());

@@ -57,12 +57,10 @@ public record PeerPlan(
         run, steps, rounds, Pace.SYNCHRONOUS, Double.POSITIVE_INFINITY, 1, false, 1);
   }
 
-  /** This plan at another pace. */
   public PeerPlan withPace(Pace other) {
     return new PeerPlan(run, steps, rounds, other, timeout, askAgain, ordered, scheduleStride);
   }
 
-  /** This plan with another timeout, in seconds. */
   public PeerPlan withTimeout(double seconds) {
     return new PeerPlan(run, steps, rounds, pace, seconds, askAgain, ordered, scheduleStride);
   }

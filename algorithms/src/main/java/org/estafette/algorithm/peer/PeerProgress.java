@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The work that is in a mean of the workers' models.
  *
  * @param rounds of all workers together, which is the model's version
- * @param samples that are in it
- * @param open the shared samples that it lacks although it has later ones
+ * @param samples the samples in the mean
+ * @param open the shared samples that the mean lacks although it has later ones
  * @param lost workers that have died while the method's messages held only a part of their work
  * @param irregularSteps shared steps that were taken twice
  */
@@ -26,10 +26,11 @@ public record PeerProgress(
     Set<PeerId> lost,
     long irregularSteps) {
 
-  /** That of a new run. */
   public static final PeerProgress NONE = new PeerProgress(0, 0, 0, 0, List.of(), Set.of(), 0);
 
-  /** That of a checkpoint, or of a new run if it is null. */
+  /**
+   * The progress of a checkpoint, or of a new run if {@code saved} is null.
+   */
   public static PeerProgress of(@Nullable ServerState saved, BatchSize batch) {
     if (saved == null) {
       return NONE;

@@ -28,7 +28,9 @@ final class PeerRounds {
   private final MailboxContext mailbox;
   private final RoundOrders orders;
 
-  /** The worker joined late or came back: it continues with the others' newest round. */
+  /**
+   * Whether the worker must skip to the others' newest round, after joining late or returning.
+   */
   private boolean behind;
 
   /** The graph has changed at least once, so workers may have different round counts. */
@@ -61,12 +63,10 @@ final class PeerRounds {
     this.orders = new RoundOrders(new RoundPace(plan.steps(), 1, plan.scheduleStride()));
   }
 
-  /** Changes the pace from the next round on. */
   void pace(RoundPace pace, double reached) {
     orders.change(pace, reached);
   }
 
-  /** Makes the worker continue with the others' newest round. */
   void fallBehind() {
     behind = true;
   }
@@ -121,7 +121,6 @@ final class PeerRounds {
     context.effects().train(context.round + 1, orders.order(context.self.slot(), context.round));
   }
 
-  /** Handles the end of the local steps. */
   void trained(Event.RoundTrained e) {
     busy = false;
     try (Lease delta = e.delta()) {
@@ -138,7 +137,8 @@ final class PeerRounds {
         DivergenceCheck.discardRound(e, context.localHeader(context.round + 1), context.effects());
       }
       report = e.report(context.self.slot());
-      // The length counts on an average over so many workers, who may have left or not be heard.
+      // The factor on the update assumes an average over that many workers, so it is capped at the
+      // number that are live and heard.
       double averaged = Math.min(context.live.size(), Math.max(method.mass(), fresh + 1));
       double length = Math.min(orders.length(), averaged);
       if (length != 1) {
@@ -276,7 +276,9 @@ final class PeerRounds {
     };
   }
 
-  /** Cancels the timeout, or what followed from it. */
+  /**
+   * Cancels the timeout, and expects the neighbours again if it had expired.
+   */
   void stopWaiting() {
     mailbox.expectsNobody = false;
     if (timerRunning) {
@@ -285,7 +287,6 @@ final class PeerRounds {
     }
   }
 
-  /** Handles an expired timer. */
   void timer(String name) {
     if (name.equals(TIMEOUT) && context.phase == Phase.WAITING && timerRunning) {
       timerRunning = false;

@@ -91,7 +91,6 @@ public final class PeerWorker implements Peer {
     return new PeerWorker(plan, graphView, method, x, true);
   }
 
-  /** Shows what it does from now on to that observer. */
   public PeerWorker observedBy(PeerObserver observer) {
     context.observer = observer;
     return this;
@@ -167,7 +166,6 @@ public final class PeerWorker implements Peer {
         .decided(new Decision.Rewired(context.self, context.generation, List.copyOf(all)));
   }
 
-  // Joining.
 
   private void join() {
     context.phase = Phase.JOINING;
@@ -234,7 +232,6 @@ public final class PeerWorker implements Peer {
     }
   }
 
-  // Messages.
 
   private void received(Message message) {
     switch (message) {

@@ -13,13 +13,14 @@ final class RoundOrders {
   private double nextPosition;
   private boolean paced;
 
-  /** Finished rounds when the pace began, with the steps and the position reached then. */
+  /**
+   * The finished rounds, the steps and the schedule position when the present pace began.
+   */
   private long since;
 
   private long steps;
   private double position;
 
-  /** Begins at that pace. */
   RoundOrders(RoundPace first) {
     this.pace = first;
   }
@@ -41,7 +42,8 @@ final class RoundOrders {
   TrainOrder order(int slot, long done) {
     if (next != null) {
       steps = stepsAfter(done);
-      // The first stride is for all configured workers, and runs ahead if fewer take part.
+      // The first stride assumes all configured workers, so the schedule runs ahead if fewer take
+      // part.
       boolean ahead =
           !paced
               && nextPosition > 0

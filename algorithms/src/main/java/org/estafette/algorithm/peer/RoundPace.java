@@ -12,7 +12,6 @@ import java.util.Locale;
  */
 public record RoundPace(int steps, double length, double stride, double share) {
 
-  /** With whole batches. */
   public RoundPace(int steps, double length, double stride) {
     this(steps, length, stride, 1);
   }

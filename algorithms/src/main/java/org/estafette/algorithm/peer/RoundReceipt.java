@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param share of a batch that each of its steps had
  * @param timedOut whether the worker has given up waiting for a message in that round
  */
-@SuppressWarnings("ArrayRecordComponent") // Only the coordinator reads it.
+@SuppressWarnings("ArrayRecordComponent") // Receipts are never compared.
 public record RoundReceipt(
     long assigned,
     long sequence,
@@ -28,7 +28,9 @@ public record RoundReceipt(
     double share,
     boolean timedOut) {
 
-  /** Nobody vouches for a guest's receipt. */
+  /**
+   * Replaces impossible values, since a guest can send anything.
+   */
   public RoundReceipt {
     sketch = sketch == null || sketch.length > Sketcher.MOST_COORDINATES ? new byte[0] : sketch;
     share = share > 0 && share < 1 ? share : 1;

@@ -25,12 +25,9 @@ import org.estafette.algorithm.server.OpenSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps each worker without a server supplied with a few rounds of the shared data, so that it need
- * not wait for the {@link RunCoordinator}.
+ * Assigns each peer a few rounds of the shared data in advance, so that it need not wait for the {@link RunCoordinator}.
  *
- * <p>While the configured workers are all there and take the same rounds, each gets the shard with
- * its number, so the run does not depend on who reports first. Otherwise each gets the earliest
- * steps that are left.
+ * <p>While the configured workers are all there and take the same rounds, each gets the shard with its number, so the run does not depend on who reports first. Otherwise each gets the earliest steps that are left.
  */
 final class RoundsAhead {
   /** The rounds that one worker has been assigned. */
@@ -38,7 +35,9 @@ final class RoundsAhead {
     final KnownPeer worker;
     final List<AssignedRound> rounds = new ArrayList<>();
 
-    /** Rounds that others have got because it was overdue. */
+    /**
+     * Rounds that were reassigned because this worker was overdue.
+     */
     final List<AssignedRound> overdue = new ArrayList<>();
 
     /** Batches per second; 0 before its first round. */
@@ -123,17 +122,22 @@ final class RoundsAhead {
     return round;
   }
 
-  /** Replaces a round that the coordinator has counted. */
+  /**
+   * Tops up the worker's assignments after one of its rounds was counted.
+   */
   void counted(PeerId worker, double at) {
     Holdings held = Objects.requireNonNull(holdings.get(worker));
     assign(held, at);
-    // Extra steps give their samples back, and other steps let a worker with extra ones go on.
+    // A round of extra steps returns its samples, and any other round may let a worker with extra
+    // steps go on, so idle workers may get work now.
     idle().stream()
         .filter(waiting -> takesExtraSteps(held) || takesExtraSteps(waiting))
         .forEach(waiting -> assign(waiting, at));
   }
 
-  /** Replaces a round whose update was unusable. Idle workers get its samples first. */
+  /**
+   * Tops up the assignments after an unusable update. Idle workers get its samples first.
+   */
   void failed(PeerId worker, double at) {
     Holdings held = Objects.requireNonNull(holdings.get(worker));
     held.failures++;
@@ -169,7 +173,9 @@ final class RoundsAhead {
     workers.assign(worker, forWorker(held), false);
   }
 
-  /** The rounds as their worker is told of them. Extra steps have their own place in its data. */
+  /**
+   * The rounds as they are sent to their worker. Extra steps are numbered in its own data.
+   */
   private List<AssignedRound> forWorker(Holdings held) {
     if (!takesExtraSteps(held)) {
       return List.copyOf(held.rounds);
@@ -209,17 +215,23 @@ final class RoundsAhead {
     return ledger.earliest(coordinator.choice(worker, false));
   }
 
-  /** The whole batches that have been taken. */
+  /**
+   * The whole batches that are done or assigned.
+   */
   private long taken() {
     return coordinator.assignedSamples() / ledger.batch();
   }
 
-  /** The last of them may be a part. */
+  /**
+   * The unassigned batches, of which the last may be partial.
+   */
   private long batchesLeft() {
     return Math.max(0, coordinator.total() - taken());
   }
 
-  /** Whether at most parts of batches are left, and nobody who could train on them. */
+  /**
+   * Whether only partial batches are left, and no worker can train on them.
+   */
   private boolean nobodyCanTakeTheRest(PeerId worker) {
     return holdings.values().stream()
             .allMatch(held -> held.rounds.isEmpty() && !members.divides(held.worker.id))
@@ -265,7 +277,9 @@ final class RoundsAhead {
     idle().forEach(held -> assign(held, at));
   }
 
-  /** Repeats what may have been lost, and gives the rounds of a stuck worker to idle ones. */
+  /**
+   * Resends assignments, which may have been lost, and gives a stuck worker's rounds to idle ones.
+   */
   void tick(double at) {
     List<Holdings> idle = idle();
     double limit = 2 * plan.timeout() + OVERDUE_ROUNDS * longestRound;
@@ -307,7 +321,9 @@ final class RoundsAhead {
         batch);
   }
 
-  /** Begins anew, without workers, after the coordinator has. */
+  /**
+   * Forgets all workers, after the coordinator has been restored.
+   */
   void restore(PeerProgress progress) {
     holdings.clear();
     speeds = 0;

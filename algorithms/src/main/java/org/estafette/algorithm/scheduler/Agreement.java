@@ -5,26 +5,26 @@ import static org.estafette.algorithm.scheduler.Constants.LEAST_COSINES;
 import java.util.Base64;
 
 /**
- * How far the updates of different workers point the same way, and the weights that follow from it.
+ * Measures ρ, the mean cosine between the updates of different workers, and scales weights by it.
  *
- * <p>Updates of length 1 with a mean cosine ρ and weights w add up to a length of √(ρ·(Σw)² + (1 −
- * ρ)·Σw²). The weights keep that at 1 or less, so that all workers together move the model no
- * farther than one of them would. Updates that agree are thus averaged, and n that are mostly noise
- * weigh 1/√n each. If the model overshoots, all workers push back the same way, and the weights
- * fall.
+ * <p>Updates of length 1 with a mean cosine ρ and weights w add up to a length of √(ρ·(Σw)² + (1 − ρ)·Σw²). The weights keep that at 1 or less, so that all workers together move the model no farther than one of them would. Updates that agree are thus averaged, and n that are mostly noise weigh 1/√n each. If the model overshoots, all workers push back the same way, and the weights fall.
  */
 public final class Agreement {
-  /** What a simulation saves. The sketch is in Base64. */
+  /**
+   * The state that a simulation saves. {@code slot}, {@code claim} and {@code sketch} are the sender, the relative weight and the Base64 sketch of the latest update.
+   */
   public record State(double cosines, double pairs, int slot, double claim, String sketch) {}
 
-  // Workers are taken to agree until they are seen not to.
+  // These decaying sums start at ρ = 1, which is the safe value until ρ has been measured.
   private double cosines = 1;
   private double pairs = 1;
   private int lastSlot;
   private double lastWeight;
   private byte[] last = {};
 
-  /** The least ρ, which keeps the limit on the sum of the weights. */
+  /**
+   * The lower limit on ρ, which caps the sum of all weights.
+   */
   private final double least;
 
   Agreement(double mostWeight) {
@@ -32,11 +32,10 @@ public final class Agreement {
   }
 
   /**
-   * Compares an update with the one before it, if that was another worker's.
+   * Compares an update with the previous one, if that came from another worker.
    *
-   * @param sketch from a {@link Sketcher}
    * @param relative the weight of the update, relative to the others
-   * @param workers that train at present
+   * @param workers the number of workers that train at present
    */
   void add(int slot, byte[] sketch, double relative, int workers) {
     if (sketch.length != last.length) {
@@ -52,7 +51,9 @@ public final class Agreement {
     lastWeight = relative;
   }
 
-  /** Two different fragments of the model say nothing about the agreement. */
+  /**
+   * Whether the sketches share no nonzero coordinate, as with two different fragments of the model. Their cosine says nothing about the agreement.
+   */
   private static boolean areApart(byte[] a, byte[] b) {
     boolean inA = false;
     boolean inB = false;
@@ -67,7 +68,7 @@ public final class Agreement {
   }
 
   /**
-   * An update of zero adds nothing to the others. With rewards, many of the first ones are zero.
+   * The cosine, or 0 if an update is zero, as many early updates are in a run with rewards.
    */
   private static double cosine(byte[] a, byte[] b) {
     int product = 0;
@@ -81,23 +82,25 @@ public final class Agreement {
     return product == 0 ? 0 : product / Math.sqrt((double) squaresOfA * squaresOfB);
   }
 
-  /** ρ, from 1/64 to 1. */
+  /**
+   * ρ, from {@link #least} to 1.
+   */
   double value() {
     return Math.clamp(cosines / pairs, least, 1);
   }
 
-  /** Scales one relative weight among those with that sum and sum of squares. */
+  /**
+   * Turns a relative weight into a final one, given the sum and the sum of squares of all.
+   */
   double weight(double relative, double sum, double squares) {
     return relative / Math.sqrt(squares + value() * (sum * sum - squares));
   }
 
-  /** The state to save. */
   State state() {
     return new State(
         cosines, pairs, lastSlot, lastWeight, Base64.getEncoder().encodeToString(last));
   }
 
-  /** Goes on from a saved state. */
   void restore(State saved) {
     cosines = saved.cosines();
     pairs = saved.pairs();

@@ -25,12 +25,9 @@ import org.estafette.algorithm.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a server's workers exchange directly, who takes part, who owns a slice, and how
- * long each is awaited. Bits and rounds then follow from the time of that exchange, as from any
- * link's. All times are in seconds.
+ * Plans the direct exchange: whether a server's workers use it, who takes part, who owns a slice, and the timeouts. The exchange is a reduce-scatter, in which each owner sums one slice of all pushes, and an all-gather of those sums. Compression and round length then follow from its time, as from that of any link. All times are in seconds.
  *
- * <p>They begin directly, because that exchange also shows how wide the server's line is. If that
- * could carry everything sooner, they go through the server for as long as it does.
+ * <p>The direct exchange is tried first, because it also measures the server's bandwidth. Workers then go through the server for as long as that is faster.
  */
 public final class DirectPlan {
 
@@ -38,7 +35,9 @@ public final class DirectPlan {
   private final Map<PeerId, Reliability> owners = new HashMap<>();
   private final Deque<Times> recent = new ArrayDeque<>();
 
-  /** Of each member that was left out, its pushes since then. */
+  /**
+   * For each member that was left out, the pushes that it has sent to the server since.
+   */
   private final Map<PeerId, Integer> unproven = new HashMap<>();
 
   /** The factor by which the way through the server must seem faster. */
@@ -52,7 +51,7 @@ public final class DirectPlan {
   private int disproved;
 
   /**
-   * What an exchange has taken.
+   * The measured times of one direct exchange.
    *
    * @param ofSum the time in which an owner's sum has travelled
    * @param ofServer the time in which the server has sent one whole update, in slices
@@ -60,8 +59,7 @@ public final class DirectPlan {
   public record Times(Transfer whole, double ofSum, double ofServer, int members) {
 
     /**
-     * A wait for somebody who has failed says nothing about the lines, so the time of the last sum
-     * is capped.
+     * Caps the time of the last sum, because a wait for a failed member says nothing about the bandwidth.
      */
     public static Times of(double bits, double last, double ofSum, double ofServer, int members) {
       return new Times(
@@ -73,8 +71,7 @@ public final class DirectPlan {
   }
 
   /**
-   * How a worker has done in one of its two roles. Work that outlasts its next pause makes up for
-   * all.
+   * A worker's failures as a member or as an owner. Its pauses are forgiven once it has worked for longer than the next one would last.
    */
   private static final class Reliability {
     int exchanges;
@@ -92,12 +89,13 @@ public final class DirectPlan {
     return new DirectPlan(MARGIN);
   }
 
-  /** One that keeps to the direct exchange, however wide the server's line is. */
+  /**
+   * A plan that keeps to the direct exchange, whatever the server's bandwidth.
+   */
   public static DirectPlan alwaysDirect() {
     return new DirectPlan(Double.POSITIVE_INFINITY);
   }
 
-  /** Whether the direct exchange is the better way. */
   public boolean isDirect() {
     return direct;
   }
@@ -107,22 +105,30 @@ public final class DirectPlan {
     return recent.isEmpty() ? null : recent.getLast().whole();
   }
 
-  /** Whether the worker may take part. Otherwise it uses the server, with bits of its own. */
+  /**
+   * Whether the worker may take part. Otherwise it uses the server, with its own compression.
+   */
   public boolean admits(PeerId worker, double now) {
     return isBack(members.get(worker), now) && !unproven.containsKey(worker);
   }
 
-  /** Records a push to the server alone. */
+  /**
+   * Records a push that the worker has sent straight to the server.
+   */
   public void pushedAlone(PeerId worker) {
     unproven.computeIfPresent(worker, (_, pushes) -> pushes + 1);
   }
 
-  /** Whether any worker has yet to show that its line is good enough for it to return. */
+  /**
+   * Whether any worker has yet to show that its link is fast enough for it to return.
+   */
   public boolean awaitsProof() {
     return !unproven.isEmpty();
   }
 
-  /** Takes in what a worker's exchanges with the server take. */
+  /**
+   * Records a worker's exchange with the server, which may prove its link fast enough to return.
+   */
   public void ownLink(PeerId worker, Transfer own) {
     Transfer common = latest();
     if (unproven.getOrDefault(worker, 0) > EXCHANGES_IN_A_ROW
@@ -131,7 +137,9 @@ public final class DirectPlan {
     }
   }
 
-  /** With more bits, an exchange has proved that it is not. */
+  /**
+   * Compares the times per bit. An exchange that carried more bits never counts as slower.
+   */
   private static boolean isSlower(Transfer one, Transfer other, double factor) {
     return one.bits() <= other.bits()
         && one.seconds() / one.bits() > factor * other.seconds() / other.bits();
@@ -163,15 +171,14 @@ public final class DirectPlan {
   }
 
   /**
-   * Records whether an owner's sum had what the others' had, or has reached a member that theirs
-   * reached.
+   * Records whether an owner's sum was as complete, and as widely delivered, as the other sums.
    */
   public void summed(PeerId owner, boolean complete, double now) {
     count(owners, owner, complete ? 0 : 1, now);
   }
 
   /**
-   * Records that an owner's sum was missing. That holds up a part of every push, so once is enough.
+   * Records a missing sum. It holds up a part of every push, so one failure pauses its owner.
    */
   public void failed(PeerId owner, double now) {
     count(owners, owner, EXCHANGES_IN_A_ROW, now);
@@ -202,7 +209,9 @@ public final class DirectPlan {
     unproven.remove(worker);
   }
 
-  /** What is added to every wait in an exchange among these, whose streams may have yet to open. */
+  /**
+   * The time to add to every timeout. It is longer while a worker's streams may not be open yet.
+   */
   public double slack(Collection<PeerId> workers) {
     boolean cold =
         workers.stream()
@@ -211,24 +220,32 @@ public final class DirectPlan {
     return cold ? COLD_SECONDS : LEAST_LATE;
   }
 
-  /** How long a slice or a sum of so many bits is awaited. Both load a line alike. */
+  /**
+   * The timeout for a slice or a sum with so many bits per parameter. Both load a link alike.
+   */
   public double patience(double bits, double slack) {
     return slack + LATE_SLICE * longest(bits, Times::ofSum).orElse(NOTABLE_SECONDS);
   }
 
-  /** How long the other sums are awaited if half of them have taken so long. */
+  /**
+   * The timeout for the remaining sums, if the first half took {@code seconds}.
+   */
   public static double afterHalf(double seconds, double slack) {
     return slack + LATE_SUM * seconds;
   }
 
-  /** How long half of the sums are awaited; infinite until an exchange has been timed. */
+  /**
+   * The timeout for the first half of the sums; infinite until an exchange has been timed.
+   */
   public double limit(double bits, double slack) {
     return 2 * slack
         + USUAL_FACTOR
             * longest(bits, times -> times.whole().seconds()).orElse(Double.POSITIVE_INFINITY);
   }
 
-  /** Fewer bits may save nothing, and more cost in proportion at worst. */
+  /**
+   * The longest recent time, scaled to {@code bits}. Fewer bits may save no time, and more bits cost at worst in proportion.
+   */
   private OptionalDouble longest(double bits, ToDoubleFunction<Times> seconds) {
     return recent.stream()
         .mapToDouble(
@@ -236,13 +253,16 @@ public final class DirectPlan {
         .max();
   }
 
-  /** Takes in an exchange that has ended. */
+  /**
+   * Records a finished direct exchange, and switches to the server if that keeps seeming faster.
+   */
   public void exchanged(Times times) {
     recent.add(times);
     if (recent.size() > REMEMBERED_EXCHANGES) {
       recent.remove();
     }
-    // A push alone takes as long as one of the two phases, unless the server's line is the limit.
+    // A push to the server takes as long as one of the two phases, unless the server's bandwidth is
+    // the limit.
     double answers = times.members() * times.ofServer();
     double throughServer = answers + Math.max(answers, times.whole().seconds() / 2);
     boolean faster =
@@ -251,7 +271,9 @@ public final class DirectPlan {
     direct &= serverSeemedFaster < EXCHANGES_IN_A_ROW;
   }
 
-  /** Takes in the exchanges of those who go through the server only because that seemed faster. */
+  /**
+   * Records exchanges through the server, and returns to the direct exchange if they stay slower.
+   */
   public void throughServer(List<Transfer> exchanges) {
     Transfer before = latest();
     if (direct || before == null) {

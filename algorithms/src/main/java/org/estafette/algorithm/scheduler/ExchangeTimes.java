@@ -7,13 +7,14 @@ import org.estafette.algorithm.PeerId;
  * What the workers' exchanges take with the bits that the scheduler has chosen.
  *
  * @param fastestStep the seconds of the fastest worker's step; NaN if no speed is known
- * @param ofWorkers also of those that wait. The bits are NaN for a codec that the user has chosen
+ * @param ofWorkers includes waiting workers. The bits are NaN for a codec that the user has chosen
  */
 public record ExchangeTimes(double fastestStep, Map<PeerId, Transfer> ofWorkers) {
-  /** For a run that measures none. */
   public static final ExchangeTimes NONE = new ExchangeTimes(Double.NaN, Map.of());
 
-  /** What a whole model would take on the worker's line in one direction; NaN if unknown. */
+  /**
+   * The seconds for a float32 model on the worker's link, in one direction; NaN if unknown.
+   */
   public double modelSeconds(PeerId worker) {
     Transfer exchange = ofWorkers.get(worker);
     return exchange == null
@@ -24,7 +25,9 @@ public record ExchangeTimes(double fastestStep, Map<PeerId, Transfer> ofWorkers)
             / (Double.isNaN(exchange.bits()) ? 1 : exchange.bits());
   }
 
-  /** Whether that is longer than ten steps, and than a second. */
+  /**
+   * Whether a float32 model takes the worker's link over ten steps, and over a second.
+   */
   public boolean isSlowForModels(PeerId worker) {
     return modelSeconds(worker) > Math.max(1, 10 * fastestStep);
   }

@@ -3,19 +3,21 @@ package org.estafette.algorithm.scheduler;
 import java.util.List;
 
 /**
- * A round's relative weight, and the highest totals of the relative weights that were in flight
- * with it. Dividing by these totals keeps a bound on all pushes that are in flight at any one
- * moment, whoever joins later, and however wrong the measured speeds were.
+ * A round's relative weight, and the highest totals of the relative weights that were in flight together with it. Dividing by these totals bounds all pushes that are in flight at any one moment, whoever joins later, and however wrong the measured speeds were.
  */
 public final class InFlight {
   private double own;
   private double sum;
   private double squares;
 
-  /** Whether another push has been weighed without leaving this round the greater part. */
+  /**
+   * Whether a push has been weighed without leaving this round the majority of the weight.
+   */
   boolean outweighed;
 
-  /** The highest weight that a much longer round of another worker leaves for this one. */
+  /**
+   * The cap on this round's weight while another worker's much longer round has the majority.
+   */
   double room = 1;
 
   /** Gives the round that a worker has just begun its relative weight. */
@@ -67,12 +69,13 @@ public final class InFlight {
     return own > 0;
   }
 
-  /** The round's relative weight. */
   public double own() {
     return own;
   }
 
-  /** The highest sum of the relative weights. */
+  /**
+   * The highest sum of the relative weights in flight during the round.
+   */
   public double sum() {
     return sum;
   }

@@ -17,19 +17,16 @@ import org.estafette.algorithm.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a {@link LinkPlan} from the times of a link, and follows a link that changes. It takes
- * the first of the {@link Levels} whose time on the line is short. The time that processors take
- * counts only towards the length of rounds.
+ * Chooses compression and overlap for one worker from the measured times of its link, and adapts when they change. It takes the first of the {@link Levels} whose transfer is short enough. Processor time counts only towards the length of rounds.
  */
 public final class Link {
 
   /**
-   * How the bits have changed. Lines let short bursts through at once, so that small exchanges can
-   * promise more than large ones keep.
+   * The recent changes of the bits, by which failed rises back off. Links let short bursts through at once, so small exchanges can overstate the bandwidth.
    *
    * @param rose whether the latest change was to more bits
-   * @param since the exchanges after it
-   * @param pause so many must pass before the bits may rise, unless the link gets much faster
+   * @param since the exchanges since that change
+   * @param pause the exchanges that must pass before the bits may rise, unless the link gets much faster
    * @param promise the seconds of an exchange before the latest rise
    */
   public record Changes(boolean rose, long since, long pause, double promise) {
@@ -52,7 +49,9 @@ public final class Link {
     }
   }
 
-  /** What a simulation saves. */
+  /**
+   * The state that a simulation saves.
+   */
   public record State(
       List<Double> recent,
       @Nullable Transfer measured,
@@ -73,24 +72,33 @@ public final class Link {
 
   private double shortestOverlap;
 
-  /** The seconds of a round that the latest plan of long rounds has reckoned with. */
+  /**
+   * The seconds of a round, as the latest plan of long rounds has assumed them.
+   */
   private double round;
 
   private boolean mayFollow;
 
-  /** Whether the worker has been asked to compress while its link had room for float32. */
+  /**
+   * Whether the worker has been asked to compress although its link is fast enough for float32.
+   */
   private boolean asked;
 
-  /** The plans in a row at which such a worker's exchanges took far longer than the others'. */
+  /**
+   * The consecutive plans at which a follower's exchanges took far longer than the others'.
+   */
   private int slowRounds;
 
-  /** Whether the latest exchange was a direct one. A simulation with those is never saved. */
+  /**
+   * Whether the latest exchange was direct. A simulation with such exchanges is never saved.
+   */
   private boolean direct;
 
-  /** What the worker's copies would add to an exchange that it did not overlap. */
+  /**
+   * The seconds that the worker's copies add to an exchange that it does not overlap.
+   */
   private double copies;
 
-  /** The link of a worker whose bits stay as they are until it {@link #adapts}. */
   public Link(LinkTimes times) {
     this.times = times;
   }
@@ -125,7 +133,9 @@ public final class Link {
     return plan != null && plan.level().isLong();
   }
 
-  /** Takes over the others' plan, since the worker's answers may wait for their exchanges. */
+  /**
+   * Adopts the others' plan, since the answers to this worker may wait for their exchanges.
+   */
   void follow(LinkPlan usual) {
     Transfer own = times.usual;
     boolean slow =
@@ -136,7 +146,9 @@ public final class Link {
     plan = usual;
   }
 
-  /** Records whether the worker's pushes go to the owners of their slices. */
+  /**
+   * Records whether the worker takes part in the direct exchange.
+   */
   public void direct(boolean is) {
     direct = is;
   }
@@ -154,7 +166,9 @@ public final class Link {
     return mayOverlap;
   }
 
-  /** The seconds that an overlapped round needs for the sake of the worker's copies. */
+  /**
+   * The fewest seconds of an overlapped round that make up for the worker's copies.
+   */
   public double shortestOverlap() {
     return shortestOverlap;
   }
@@ -173,7 +187,9 @@ public final class Link {
     return plan != null && plan.overlaps() ? Math.max(plan.seconds(), shortestOverlap) : 0;
   }
 
-  /** Takes in an exchange during which nobody waited for another's steps. */
+  /**
+   * Records an exchange whose time includes no wait for another worker's steps.
+   */
   public void record(Transfer exchange) {
     if (exchange.isPlausible()) {
       changes = changes.after(Objects.requireNonNullElse(times.usual, exchange), exchange.bits());
@@ -201,7 +217,7 @@ public final class Link {
   }
 
   /**
-   * Chooses anew for a run that exchanges whole models as long as it can.
+   * Chooses bits and overlap for short rounds, which send whole models if the link allows.
    *
    * @param longestStall the steps for which workers rather wait than train on a stale model
    */
@@ -227,9 +243,9 @@ public final class Link {
   }
 
   /**
-   * Chooses anew for a run whose fragments take turns, each during the steps of a round.
+   * Chooses bits and fragments for long rounds, which send one fragment per round.
    *
-   * @param cycle the steps in which all fragments should have their turn
+   * @param cycle the steps in which each fragment should be sent once
    */
   void planLongRounds(RoundPlan run, double cycle) {
     Transfer known = times.usual;
@@ -253,8 +269,7 @@ public final class Link {
   }
 
   /**
-   * The seconds that the bytes of a whole model in two bits would take, there and back; 0 if the
-   * link needs no compression, or has not been measured.
+   * The transfer time of a whole model in two bits, there and back, in seconds; 0 if the link needs no compression, or has not been measured.
    */
   double bulk(double step) {
     Transfer known = times.usual;
@@ -264,9 +279,9 @@ public final class Link {
   }
 
   /**
-   * The seconds of an exchange that fewer bits would save.
+   * The seconds of an exchange that depend on its size, so without latency and processor time.
    *
-   * @param guess stands for a latency that is not known yet
+   * @param guess the seconds to assume if the latency is not known yet
    */
   private double bytes(Transfer known, double guess) {
     double latency = Double.isNaN(times.latency) ? guess : times.latency;
@@ -274,10 +289,9 @@ public final class Link {
   }
 
   /**
-   * An overlapped plan with the first of these levels whose bytes take at most their limit, or with
-   * the last. It is null until an exchange and a step have been measured.
+   * An overlapped plan with the first level whose transfer stays within its limit, or else with the last level; null until an exchange and a step have been measured.
    *
-   * @param guess the seconds that stand for a latency that is not known yet
+   * @param guess the seconds to assume if the latency is not known yet
    */
   private @Nullable LinkPlan choose(
       List<Level> levels, double guess, ToDoubleFunction<Level> limit) {
@@ -292,8 +306,8 @@ public final class Link {
       if (bits > known.bits() && !changes.mayRise(known) && !last) {
         continue;
       }
-      // A guess of the latency makes the worker try the next level, which costs little and
-      // shows the truth. Beyond that level, a wrong guess could cost much.
+      // A guessed latency only justifies trying the next level, which costs little and measures the
+      // latency. For higher levels, a wrong guess could cost much.
       boolean isNext = last || levels.get(i + 1).perParameter() <= known.bits();
       double fixed = isNext ? known.seconds() - bytes(known, guess) : 0;
       double bytes = (known.seconds() - fixed) * bits / known.bits();
@@ -308,12 +322,10 @@ public final class Link {
     return plan;
   }
 
-  /** The state to save. */
   public State state() {
     return new State(List.copyOf(times.recent), times.usual, times.latency, changes, plan);
   }
 
-  /** Goes on from a saved state. */
   public void restore(State saved) {
     times.recent.clear();
     times.recent.addAll(saved.recent());

@@ -6,7 +6,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Times a link, from the rounds and exchanges on it. All times are in seconds. */
+/**
+ * Estimates the time of an exchange over one link. All times are in seconds.
+ */
 public class LinkTimes {
   /**
    * What a simulation saves of the latest round.
@@ -18,7 +20,9 @@ public class LinkTimes {
   /** The latest exchanges, which all had the same bits. */
   final Deque<Double> recent = new ArrayDeque<>();
 
-  /** Their median. */
+  /**
+   * The median of the latest exchanges.
+   */
   @Nullable Transfer usual;
 
   /** The part of an exchange that fewer bits do not save; NaN until two levels have been tried. */
@@ -30,7 +34,9 @@ public class LinkTimes {
   private double overhead;
   private double latest;
 
-  /** Takes in an exchange during which nobody waited for another's steps. */
+  /**
+   * Records an exchange whose time includes no wait for another worker's steps.
+   */
   final void record(Transfer exchange) {
     if (!exchange.isPlausible()) {
       return;
@@ -50,23 +56,27 @@ public class LinkTimes {
   }
 
   /**
-   * Takes in a round of a server's worker.
+   * Records a round of a server's worker.
    *
-   * @param cycle from sending the round to its push
+   * @param cycle the time from sending the assignment until the push arrived
    * @param training the time of its steps
-   * @param exchange in which an answer and a push have travelled; NaN if that is not known
+   * @param exchange the time in which an answer and a push have travelled; NaN if that is not known
    */
   public void measured(Round round, double cycle, double training, double exchange) {
     overhead = round.overlaps() ? cycle - training : Math.max(0, cycle - training);
     latest = Double.isNaN(exchange) ? latest : exchange;
   }
 
-  /** Takes in what the processors at both ends take for an exchange. */
+  /**
+   * Records the processor time of an exchange, at both ends together.
+   */
   public final void computes(double seconds) {
     computing = seconds;
   }
 
-  /** Whether the processors take more of an exchange than the line does. */
+  /**
+   * Whether processor time is more than half of an exchange.
+   */
   final boolean isMostlyComputing() {
     return usual != null && computing > usual.seconds() / 2;
   }
@@ -76,17 +86,20 @@ public class LinkTimes {
     return overhead;
   }
 
-  /** What the latest exchange would have added to a round that did not hide it. */
+  /**
+   * The time of the latest exchange, whether or not it was overlapped.
+   */
   public final double latest() {
     return latest;
   }
 
-  /** What an exchange takes as a rule, even if it is overlapped; 0 if that is not known. */
+  /**
+   * The usual time of an exchange, even an overlapped one; 0 if it is not known.
+   */
   public double usualSeconds() {
     return usual == null ? 0 : usual.seconds();
   }
 
-  /** The state to save. */
   public Latest state() {
     return new Latest(latest, 0, 0);
   }

@@ -5,25 +5,29 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How the workers' links bear on each other, which is all that sets peers apart in the roster. */
+/**
+ * Plans the workers' links. This is the roster's only difference between a server's workers, which have a link each, and peers, which all wait for one exchange.
+ */
 sealed interface Links permits OwnLinks, SharedLink {
   /** Null for a peer, and until the worker's exchanges have been measured. */
   @Nullable LinkPlan plan(TimedWorker worker);
 
-  /** Adds the worker's link to its pace. */
+  /**
+   * Returns the pace with the exchange times of the worker's link.
+   */
   Pace over(TimedWorker worker, Pace pace);
 
   /**
-   * Chooses the bits and the overlap anew, for the steps of that run.
+   * Chooses the bits and the overlap of each worker anew.
    *
-   * @return its {@link RoundPlan#fragments}
+   * @return the new {@link RoundPlan#fragments}
    */
   int replan(Collection<? extends TimedWorker> workers, RoundPlan run);
 
   /**
-   * The workers whose lines are too slow for a run of that length.
+   * The workers whose links are too slow for a run of that length.
    *
-   * @param fastest of those on which the run can count
+   * @param fastest the fastest worker on which the run can count
    */
   default Map<TimedWorker, Wait> tooSlow(
       List<? extends TimedWorker> workers, TimedWorker fastest, RoundPlan run, double now) {

@@ -85,22 +85,23 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
     return shareOf(crowd, Link::takesTurns) >= COSTLY_SHARE ? usual.level().fragments() : 1;
   }
 
-  /** The most steps of a {@link Link#bulk} with which long rounds beat short ones. */
+  /**
+   * The longest {@link Link#bulk}, in steps, with which long rounds beat short ones.
+   */
   private static double ofLongestCycle(double runSteps) {
     double usual = Math.min(FILL * LONG_CYCLE, runSteps / FEWEST_CYCLES);
     return Math.max(Math.max(ofShortestCycle(runSteps), usual), runSteps / FEWEST_LONG_CYCLES);
   }
 
   /**
-   * The steps of a {@link Link#bulk} that the shortest cycle hides, if the run has enough of them.
+   * The longest {@link Link#bulk}, in steps, that the shortest cycle hides and the run allows.
    */
   private static double ofShortestCycle(double runSteps) {
     return Math.min(FILL * SHORTEST_CYCLE, runSteps / FEWEST_BULKS);
   }
 
   /**
-   * From random weights, the first steps gain little from further samples, and lose much by late
-   * ones, so they do not count towards the limit.
+   * The first steps from random weights do not count towards the limit, because they gain little from further samples, and lose much by stale ones.
    */
   @Override
   public Map<TimedWorker, Wait> tooSlow(
@@ -111,7 +112,7 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
     }
     double afterStart = Math.min(run.runSteps(), 2 * (run.runSteps() - EARLY_STEPS));
     double ofRun = step * Math.max(ofShortestCycle(run.runSteps()), afterStart / FEWEST_BULKS);
-    // The fastest worker never waits, so any line that is about as good as its own will do.
+    // The fastest worker never waits, so any link that is about as good as its own will do.
     double least = Math.max(LEAST_LATE, CHANCE * CHANCE * fastest.link().bulk(step));
     Map<TimedWorker, Wait> waits = new HashMap<>();
     for (TimedWorker worker : workers) {
@@ -126,15 +127,16 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
     return waits;
   }
 
-  /** The share of the crowd's speed that the workers with such links have. */
+  /**
+   * The share of the total speed that belongs to the workers whose links match.
+   */
   private static double shareOf(List<? extends TimedWorker> crowd, Predicate<Link> which) {
     return crowd.stream().filter(w -> which.test(w.link())).mapToDouble(TimedWorker::speed).sum()
         / crowd.stream().mapToDouble(TimedWorker::speed).sum();
   }
 
   /**
-   * The median plan of the links that need fragments, or else of those that follow them. It is null
-   * if no worker can send any.
+   * The median plan among the links that need fragments, or among their followers if no link does; null if no worker can send fragments.
    */
   private static @Nullable LinkPlan usualPlan(List<? extends TimedWorker> crowd) {
     List<Link> links = crowd.stream().map(TimedWorker::link).filter(Link::takesTurns).toList();

@@ -8,15 +8,12 @@ import org.jspecify.annotations.Nullable;
  * @param step the time of a step on a whole batch; NaN if it is not known yet
  * @param fixedShare the share of that time that a smaller batch does not save
  * @param parts into which the worker can divide a batch; 1 if it takes only whole ones
- * @param exchange what sending an update and receiving the answer add to a round
- * @param punctual whether its update arrives when it is expected. That is not so if its steps vary
- *     widely
+ * @param exchange the time that sending an update and receiving the answer add to a round
+ * @param punctual whether its update arrives when it is expected. That is not so if its steps vary widely
  * @param mayWait whether the run can do without it, and its speed is measured well enough to say so
- * @param leastStep if the step is not known, the least that it can take now that its first round
- *     has been out for a while; infinite if no help can be expected from the worker
- * @param hidden the time of an exchange during which the worker takes the next round's steps. Its
- *     rounds cannot be shorter
- * @param direct whether it exchanges directly with others, which they can only do at the same time
+ * @param leastStep a lower bound on an unknown step, from the time that the worker's first round has taken so far; infinite if no help can be expected from the worker
+ * @param hidden the time of an overlapped exchange. The worker's rounds cannot be shorter
+ * @param direct whether it takes part in the direct exchange, whose members must all send at once
  */
 public record Pace(
     double step,
@@ -31,7 +28,6 @@ public record Pace(
   /** Keeps rounding errors from dropping a sample that fits exactly. */
   private static final double TIE = 1e-6;
 
-  /** Whether the worker's speed has been measured or announced. */
   public boolean known() {
     return !Double.isNaN(step);
   }
@@ -41,7 +37,9 @@ public record Pace(
     return new Work(1, 1.0 / parts);
   }
 
-  /** The least share of a batch that it can take, and that is at least the given one. */
+  /**
+   * Rounds a share of a batch up to one that the worker can take.
+   */
   double roundUp(double share) {
     return Math.ceil(share * parts - TIE) / parts;
   }
@@ -61,7 +59,9 @@ public record Pace(
     return Math.max(seconds(work) + exchange, hidden);
   }
 
-  /** The most work that it can do in that time; null if even the smallest takes longer. */
+  /**
+   * The most work that the worker can do in that time; null if even the smallest takes longer.
+   */
   public @Nullable Work fit(double seconds) {
     double steps = Math.min(seconds / step + TIE, Integer.MAX_VALUE - 1);
     if (!(steps > 0)) {
@@ -76,7 +76,9 @@ public record Pace(
     return whole == 0 ? null : Work.whole(whole);
   }
 
-  /** The same worker if its usual step had only that share of a batch, as far as it can. */
+  /**
+   * This pace for a smaller batch, whose size is the nearest share that the worker can take.
+   */
   Pace withBatch(double share) {
     int fewer = Math.clamp(Math.round(share * parts), 1, parts);
     if (fewer == parts) {
@@ -95,23 +97,22 @@ public record Pace(
         direct);
   }
 
-  /** The same worker with other times for an exchange. */
   public Pace withExchange(double stall, double overlapped) {
     return new Pace(
         step, fixedShare, parts, stall, punctual, mayWait, leastStep, overlapped, direct);
   }
 
-  /** The same worker if it does or does not exchange directly. */
   Pace withDirect(boolean is) {
     return new Pace(step, fixedShare, parts, exchange, punctual, mayWait, leastStep, hidden, is);
   }
 
-  /** The same worker if the run can do without it, however little is known of its steps. */
+  /**
+   * This pace for a worker that may be told to wait, however little is known of its steps.
+   */
   Pace dispensable() {
     return new Pace(step, fixedShare, parts, exchange, punctual, true, leastStep, hidden, direct);
   }
 
-  /** The same worker with another time for a step. */
   public Pace withStep(double other) {
     return new Pace(
         other,
@@ -125,7 +126,6 @@ public record Pace(
         direct);
   }
 
-  /** The same worker if all that is known of its step is that it takes at least so long. */
   Pace withStepOfAtLeast(double seconds) {
     return new Pace(
         Double.NaN, fixedShare, parts, exchange, punctual, mayWait, seconds, hidden, direct);

@@ -16,11 +16,12 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The roster of new runs. It gives each worker the samples that fit into a round of the {@link
- * RoundLength}, and has those wait that would do the run more harm than good.
+ * The roster of runs with weights by agreement. It gives each worker the samples that fit into a round of the {@link RoundLength}, and lets those workers wait that would do more harm than good.
  */
 final class PlannedRoster extends Roster {
-  /** Of equally fast workers, one that is training comes first, because it has the model. */
+  /**
+   * Orders workers by speed. An active worker beats an equally fast waiting one, since it has the model.
+   */
   static final Comparator<TimedWorker> BY_MERIT =
       Comparator.comparingDouble(worker -> worker.speed() / marginOf(worker));
 
@@ -30,7 +31,7 @@ final class PlannedRoster extends Roster {
   private final int parts;
 
   /**
-   * Below 1 if the crowd shares one batch, of which the fastest worker takes at least this much.
+   * The fastest worker's least share of a batch; below 1 only if the workers split one batch.
    */
   private final double leastShare;
 
@@ -38,7 +39,9 @@ final class PlannedRoster extends Roster {
   private final Links links;
   private final int places;
 
-  /** The workers that wait whatever their own pace is. */
+  /**
+   * The workers that wait because their link is too slow or the graph is full.
+   */
   private final Map<TimedWorker, Wait> excluded = new HashMap<>();
 
   /**
@@ -83,7 +86,9 @@ final class PlannedRoster extends Roster {
     return marginOf(worker);
   }
 
-  /** A worker that is only just fast enough would come and go, so it must be faster to return. */
+  /**
+   * A worker that is barely fast enough would come and go, so it must be faster to return.
+   */
   static double marginOf(TimedWorker worker) {
     return worker.setAside() != null ? MARGIN : 1;
   }
@@ -102,7 +107,8 @@ final class PlannedRoster extends Roster {
 
   private void excludeSlowLines(
       List<? extends TimedWorker> workers, double share, long batches, double now) {
-    // The run's length counts all workers, or it would grow with each that waits, and call it back.
+    // The run's length counts waiting workers too. Otherwise it would grow when one waits, which
+    // would raise the limit and call that worker back.
     RoundPlan ofAll =
         RoundPlan.free(workers.stream().map(w -> pace(w).withBatch(share)).toList(), batches);
     workers.stream()
@@ -131,7 +137,9 @@ final class PlannedRoster extends Roster {
     return usable.stream().filter(worker -> !excluded.containsKey(worker)).toList();
   }
 
-  /** Their paces on that share of a batch. The plan must not count on those that are excluded. */
+  /**
+   * The workers' paces on that share of a batch. Excluded workers count as unmeasured, so that the plan does not rely on them.
+   */
   private List<Pace> paces(List<? extends TimedWorker> workers, double share, double now) {
     return workers.stream()
         .map(w -> excluded.containsKey(w) ? pace(w).withStep(Double.NaN) : paceToPlan(w, now))
@@ -146,9 +154,7 @@ final class PlannedRoster extends Roster {
   }
 
   /**
-   * The part of the shared batch that the fastest worker takes, in whole samples. The crowd's batch
-   * falls as the crowd grows, because the first updates agree so much that only shorter steps gain
-   * time.
+   * The share of the split batch that the fastest worker takes, in whole samples. The total batch shrinks as workers are added, because early updates agree so much that only shorter steps gain time.
    */
   private double shareOfFastest(List<Pace> paces, long batches) {
     RoundPlan free = RoundPlan.free(paces, batches);
@@ -167,9 +173,7 @@ final class PlannedRoster extends Roster {
   }
 
   /**
-   * What a worker adds to the shared batch, where the fastest adds 1. A slower one brings fewer
-   * samples, and each of them also counts less. One whose first round is out gets the benefit of
-   * the doubt, for as long as it may still turn out to be fast.
+   * What a worker adds to the split batch, where the fastest adds 1. The ratio of speeds is squared, because a slower worker brings fewer samples, and each of them counts less. A worker in its first round counts as fast for as long as it may still turn out to be.
    */
   private static double help(Pace pace, Pace fastest) {
     double step = pace.known() ? pace.step() : Math.max(pace.leastStep(), fastest.step());
@@ -214,7 +218,9 @@ final class PlannedRoster extends Roster {
     return new Work(work.steps(), Math.max(least, work.share()));
   }
 
-  /** Counts work on the smaller batches of {@code usual} in those of the worker. */
+  /**
+   * Converts work on the smaller batches of {@code usual} to shares of the worker's whole batch.
+   */
   private static Work inWholeBatches(Work work, Pace usual, Pace worker) {
     return new Work(work.steps(), work.share() * usual.parts() / worker.parts());
   }

@@ -8,9 +8,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for a server and for peers what each worker's step and exchange cost, what it does next,
- * with how many bits, and who waits. {@link PlannedRoster} does so with weights by agreement, and
- * the package {@code fixed} otherwise. All times are in seconds.
+ * Decides, for a server and for peers, what each worker's step and exchange cost, what work it gets next, how it compresses, and who waits. Runs with weights by agreement use {@link PlannedRoster}, and all others the package {@code fixed}. All times are in seconds.
  */
 public abstract class Roster {
   protected final LocalSteps schedule;
@@ -22,19 +20,23 @@ public abstract class Roster {
 
   // What a step and an exchange cost.
 
-  /** The link of a worker that has just become known. */
+  /**
+   * Creates the link of a new worker.
+   */
   public abstract Link newLink();
 
   /**
-   * Takes in the steps of a worker's round.
+   * Records the steps of a worker's round.
    *
-   * @param share of a batch that each of them had
-   * @param overhead what the round took beyond them; 0 if that is not known
+   * @param share the share of a batch that each step had
+   * @param overhead the time that the round took beyond its steps; 0 if that is not known
    */
   public abstract void stepped(
       TimedWorker worker, RoundReport report, double share, double overhead);
 
-  /** Takes in the seconds that the exchange of a round has taken among peers. */
+  /**
+   * Records the time of the exchange in a round of peers.
+   */
   public abstract void exchanged(double seconds);
 
   /** The worker's step and link, as they have been measured. */
@@ -42,13 +44,17 @@ public abstract class Roster {
     return pace(worker, 0);
   }
 
-  /** The same if its step takes at least so long. */
+  /**
+   * The worker's pace, given a lower bound on the time of its step.
+   */
   protected abstract Pace pace(TimedWorker worker, double leastStep);
 
   /** The factor on a worker's step in the decision whether it waits. */
   protected abstract double margin(TimedWorker worker);
 
-  /** A round that is still out shows how slow a worker is before its push does. */
+  /**
+   * The pace by which the worker may have to wait. An unfinished round counts too, because it shows that a worker is slow before its push does.
+   */
   protected final Pace paceAt(TimedWorker worker, double now) {
     Pace pace = pace(worker, leastStep(worker, now, 0));
     return pace.withStep(margin(worker) * pace.step());
@@ -63,7 +69,9 @@ public abstract class Roster {
             .wholeStep(round.work(), now - round.assignedAt() - worker.link().times.latest());
   }
 
-  /** A fast worker whose pushes are of no use must not displace the sound ones. */
+  /**
+   * The pace on which a plan may rely. A suspect or overtaken worker counts as unmeasured, so that it does not displace the sound workers.
+   */
   protected final Pace paceToPlan(TimedWorker worker, double now) {
     // A worker that waits for its link keeps its speed. Otherwise the run would look longer, the
     // limit for links would rise, and the worker would come and go.
@@ -80,17 +88,17 @@ public abstract class Roster {
   /** Plans the rounds and the links from now on, for a run of so many batches. */
   public abstract void replan(Collection<? extends TimedWorker> workers, long batches, double now);
 
-  /** The latest plan. */
   public final RoundPlan plan() {
     return plan;
   }
 
-  /** Goes on with a saved plan. */
   public final void restore(RoundPlan saved) {
     plan = saved;
   }
 
-  /** Null if the latest plan has use for the worker. */
+  /**
+   * Why the worker must wait under the latest plan; null if it may train.
+   */
   public @Nullable Wait review(TimedWorker worker, double now) {
     if (!plan.waits(paceAt(worker, now))) {
       return null;
@@ -109,7 +117,7 @@ public abstract class Roster {
   /**
    * Chooses a worker's next round.
    *
-   * @param seconds that are left of the common round; NaN if there is none
+   * @param seconds the time that is left of the common round; NaN if there is none
    * @param situation is asked for only if the worker gets a round of its own
    */
   public final Offer next(
@@ -130,20 +138,28 @@ public abstract class Roster {
   /** A worker's work in a round of its own. */
   protected abstract Work ownWork(Pace pace, LocalSteps.Situation situation);
 
-  /** New rules for when the peers of a run learn their work. */
+  /**
+   * Creates the rules for when peers are told their new work.
+   */
   public abstract PaceRules paceRules();
 
-  // How it uses its link.
+  // Compression and overlap.
 
   /** The worker's bits and overlap; null if the roster has not chosen them. */
   public abstract @Nullable LinkPlan link(TimedWorker worker);
 
-  /** What an exchange with a server costs the worker, or what it is worth if it is overlapped. */
+  /**
+   * The cost of the worker's exchange with a server, as {@link LinkTerms} defines it.
+   */
   public abstract double cost(ScheduledWorker worker, LinkTerms terms);
 
-  /** Whether a server's worker overlaps its exchanges from a round of so many steps on. */
+  /**
+   * Whether a server's worker overlaps its exchanges, from this round of so many steps on.
+   */
   public abstract boolean overlaps(ScheduledWorker worker, int steps, LinkTerms terms);
 
-  /** How a worker that compresses is to encode the push of that turn; null to leave it to it. */
+  /**
+   * How a compressing worker is to encode the push of that turn; null if the worker chooses.
+   */
   public abstract @Nullable PushFormat format(TimedWorker worker, long turn);
 }

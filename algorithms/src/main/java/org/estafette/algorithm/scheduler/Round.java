@@ -12,10 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param rate the mean learning rate; NaN if the size of the push need not follow it
  * @param doneBefore the steps that were in the model at the assignment
  * @param assignedAt when the round was first sent
- * @param prefetched whether it was assigned together with the round before
+ * @param prefetched whether it was assigned together with the previous round
  * @param overlaps whether the worker's rounds overlap its exchanges from this one on
- * @param fixedOrder what a worker that asks again gets; null if the round may then move to the
- *     schedule's current position
+ * @param fixedOrder the order to repeat if the worker asks again; null if the round may then move to the schedule's current position
  */
 public record Round(
     int steps,
@@ -36,7 +35,6 @@ public record Round(
   public static final Round NONE =
       new Round(0, 1, NO_SHARD, 0, 1, Double.NaN, 0, 0, false, false, null);
 
-  /** Its steps and their size. */
   public Work work() {
     return new Work(steps, share);
   }

@@ -20,12 +20,12 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses how long a common round lasts. A longer one wastes less time on rounding and exchanges,
- * and has room for slower workers. In a shorter one, each sample teaches more. This class tries the
- * few lengths that are worth trying, and takes the one in which the run learns fastest.
+ * Chooses how long a common round lasts. A longer round wastes less time on rounding and exchanges, and has room for slower workers. In a shorter round, each sample teaches more. This class rates a few lengths, and takes the one with which the run learns fastest.
  */
 final class RoundLength {
-  /** No two workers are alike, so the fastest may idle for up to these parts of a step. */
+  /**
+   * The parts of a step for which the fastest worker may idle, so that slower ones fit in.
+   */
   private static final double[] SLACKS = {0, SLACK / 2, SLACK};
 
   /** A length, and how fast the run learns with it. */
@@ -78,8 +78,7 @@ final class RoundLength {
   }
 
   /**
-   * A worker whose fellows all wait has nobody to merge with, so its steps should seldom stop for
-   * that.
+   * Long rounds for the only worker that is not waiting, since it has nobody to merge with.
    */
   private RoundPlan aloneForNow(RoundPlan free, Pace worker) {
     int usual =
@@ -92,8 +91,7 @@ final class RoundLength {
   }
 
   /**
-   * Among many equal workers, the fastest is only the luckiest. Measured against it, the others
-   * would come and go, so they are measured against the median of those that resemble it.
+   * The longest round, in seconds, with which a worker still takes part. Among many equal workers the fastest is only the luckiest, so the limit follows the median of those that resemble it.
    */
   private static double tolerated(List<Pace> paces, Pace fastest) {
     double[] alike =
@@ -106,8 +104,7 @@ final class RoundLength {
   }
 
   /**
-   * The fewest steps of the fastest worker that make an exchange over this worker's link worth its
-   * time, if they wait for it.
+   * The fewest steps of the fastest worker that justify waiting for this worker's exchange.
    */
   private int stepsForLink(Pace pace, Pace fastest) {
     double speed = 1 / fastest.step();
@@ -179,12 +176,14 @@ final class RoundLength {
     double training = seconds - fastest.exchange();
     double length = Math.max(1, training / fastest.step());
     double effective = (inRound / training + outside) * fastest.step();
-    // More workers add less and less, but time in which all of them wait is lost in full.
+    // Further workers have diminishing returns, but time in which all wait is lost in full.
     double gain = effective / Math.hypot(1, effective / CRITICAL_CROWD) * training / seconds;
     return new Candidate(steps, seconds, gain * Math.pow(length, -COST_OF_LENGTH));
   }
 
-  /** Null if the worker would wait. One that must not wait holds up the round instead. */
+  /**
+   * A worker's work in a synchronous round; null if it would wait. A worker that must take part holds up the round instead.
+   */
   private static @Nullable Work workOrWait(Pace pace, double seconds) {
     Work work = pace.fit(seconds - pace.exchange());
     if (pace.mayWait()) {

@@ -9,18 +9,17 @@ import static org.estafette.algorithm.scheduler.Constants.MOST_STEPS;
 import java.util.List;
 
 /**
- * The round that workers share, and who is too slow for the run.
+ * The length of the common round, and the limits beyond which a worker is too slow for the run.
  *
- * @param steps that the fastest worker takes in it
+ * @param steps the steps that the fastest worker takes in the round
  * @param seconds from its start until the last update has arrived; 0 if no round is shared
  * @param fastestStep the seconds of the fastest worker's step; NaN if no speed is known
  * @param limit a worker whose smallest work takes more seconds than this waits
- * @param runSteps that the fastest worker takes in the whole run
+ * @param runSteps the steps that the fastest worker takes in the whole run
  * @param workers of the run, including those that wait
  * @param share of a batch that the fastest worker takes in a step
  * @param longestExchange a worker whose exchange takes more seconds than this waits; 0 for no limit
- * @param fragments that take turns in the pushes of most workers, if the run takes {@link
- *     LongRounds}; otherwise 1
+ * @param fragments the number of fragments that most workers send in turn, if the run takes {@link LongRounds}; otherwise 1
  */
 public record RoundPlan(
     Timing timing,
@@ -67,7 +66,9 @@ public record RoundPlan(
         1);
   }
 
-  /** The fastest worker never waits, so any link that is about as good as its own will do. */
+  /**
+   * The limit on an exchange. The fastest worker never waits, so any link that is about as good as its own will do.
+   */
   private static double longestExchange(List<Pace> paces, double fastestStep, double runSteps) {
     double own =
         paces.stream()
@@ -144,7 +145,9 @@ public record RoundPlan(
     return longestExchange > 0 && pace.link() > longestExchange;
   }
 
-  /** A worker with rounds of its own makes them long enough for its link. */
+  /**
+   * The seconds that are compared with the limit. The exchange counts only in synchronous rounds, since a worker with rounds of its own makes them long enough for its link.
+   */
   double shortest(Pace pace) {
     Work least = pace.smallest();
     return timing == Timing.SYNCHRONOUS ? pace.roundSeconds(least) : pace.seconds(least);

@@ -27,7 +27,7 @@ public record Scheduler(Roster roster, Weighting weighting) {
   }
 
   /**
-   * For a new run without one.
+   * For a new run without a server.
    *
    * @param places the most workers that the graph mixes well
    */

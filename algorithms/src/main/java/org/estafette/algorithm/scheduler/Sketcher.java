@@ -3,9 +3,13 @@ package org.estafette.algorithm.scheduler;
 import org.estafette.algorithm.guard.CoordinateSample;
 import org.estafette.memory.ReadableVector;
 
-/** Reduces updates to a few coordinates, which are enough to compare their directions. */
+/**
+ * Reduces an update to a sketch: a few coordinates in 8 bits, enough to compare directions.
+ */
 public final class Sketcher {
-  /** The cosine of two sketches is then off by about 0.03, which many of them average out. */
+  /**
+   * The cosine of two such sketches is off by about 0.03, which averages out over many pairs.
+   */
   public static final int MOST_COORDINATES = 1024;
 
   private final CoordinateSample sample;
@@ -19,7 +23,9 @@ public final class Sketcher {
     this.sketch = new byte[sample.size()];
   }
 
-  /** The update's direction, which is valid until the next call. */
+  /**
+   * The update's sketch, which is valid until the next call.
+   */
   public byte[] of(ReadableVector update) {
     sample.read(update, values);
     double largest = 0;

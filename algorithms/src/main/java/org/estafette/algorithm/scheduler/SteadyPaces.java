@@ -13,8 +13,7 @@ final class SteadyPaces implements PaceRules {
   private int waited;
 
   /**
-   * Silent workers can split a tree, and weights for a common average would only slow down a worker
-   * that is cut off.
+   * A worker that is cut off triggers no change while others are silent. Silent workers can split a tree, and weights for an average over all would only slow such a worker down.
    */
   @Override
   public boolean isDue(int heard, int live, boolean cutOff) {

@@ -18,7 +18,9 @@ import org.estafette.algorithm.RoundReport;
  * step has a fixed cost and a cost for each sample.
  */
 public final class StepTimes {
-  /** What a simulation saves besides {@link #step}. */
+  /**
+   * The state that a simulation saves besides {@link #step}.
+   */
   public record State(double fixedShare, double error, double lastShare, double lastSeconds) {}
 
   private double step = Double.NaN;
@@ -27,7 +29,9 @@ public final class StepTimes {
   /** The usual error of the estimate, as a share of it. */
   private double error = FIRST_ERROR;
 
-  /** The step with which one on a batch of another size is compared. */
+  /**
+   * The batch share and the time of an earlier step, for comparison with another batch size.
+   */
   private double lastShare = 1;
 
   private double lastSeconds;
@@ -42,7 +46,9 @@ public final class StepTimes {
     return step * timeShare(share);
   }
 
-  /** The seconds of a step on a whole batch, if that work has taken so many. */
+  /**
+   * The seconds of a step on a whole batch, if {@code work} took {@code total} seconds.
+   */
   public double wholeStep(Work work, double total) {
     return total / work.steps() / timeShare(work.share());
   }
@@ -51,18 +57,16 @@ public final class StepTimes {
     return fixedShare + (1 - fixedShare) * share;
   }
 
-  /** Replaces the estimate of a whole step. */
   public void set(double seconds) {
     step = seconds;
   }
 
-  /** Takes in a round whose steps took so many seconds together. */
   public void record(Work work, double total) {
     record(work, total, 0);
   }
 
   /**
-   * Takes in a reported round, whose steps had that share of a batch.
+   * Records a reported round, whose steps had that share of a batch.
    *
    * @param delay the seconds for which its update was held up, such as by a bad link
    */
@@ -90,8 +94,7 @@ public final class StepTimes {
   }
 
   /**
-   * Without this, a GPU whose time hardly depends on the batch would look slower with each smaller
-   * batch, until it was left with one sample.
+   * Estimates the fixed cost from two batch sizes. Without it, a GPU whose time hardly depends on the batch would look slower with each smaller batch, until it was left with one sample.
    */
   private void updateFixedShare(double share, double seconds) {
     boolean otherSize = isOtherSize(share);
@@ -99,7 +102,7 @@ public final class StepTimes {
       double ofSamples = (seconds - lastSeconds) / (share - lastShare);
       double fixed = seconds - ofSamples * share;
       double measured = ofSamples > 0 ? Math.clamp(fixed / (fixed + ofSamples), 0, 1) : 1;
-      // Two times that vary by chance say little about the line through them.
+      // Two noisy times at similar batch sizes say little about the line through them.
       double doubt = error * Math.max(share, lastShare) / Math.abs(share - lastShare) / ROUGHLY;
       fixedShare += (measured - fixedShare) / (2 + doubt * doubt);
     } else if (share == 1) {
@@ -116,13 +119,12 @@ public final class StepTimes {
   }
 
   /**
-   * The worker's pace without its link. Until its steps prove it slow, it keeps whole batches and
-   * does not wait.
+   * The worker's pace without its link. Until its steps prove it slow, it keeps whole batches and does not wait.
    *
    * @param mostParts into which it can divide a batch
    * @param mayWait whether the others can take its samples
    * @param rounds that it has begun so far
-   * @param leastStep what a whole step must take, since its round is not back yet; otherwise 0
+   * @param leastStep a lower bound on a whole step, from a round that is not back yet; otherwise 0
    */
   public Pace pace(int mostParts, boolean mayWait, long rounds, double leastStep) {
     double whole = leastStep > 0 && !(step > leastStep) ? leastStep : step;
@@ -144,12 +146,10 @@ public final class StepTimes {
     return seconds > (rounds < COLD_ROUNDS ? COLD_SECONDS : BRIEF_STEP);
   }
 
-  /** The state to save. */
   public State state() {
     return new State(fixedShare, error, lastShare, lastSeconds);
   }
 
-  /** Goes on from a saved state. */
   public void restore(State saved) {
     fixedShare = saved.fixedShare();
     error = saved.error();

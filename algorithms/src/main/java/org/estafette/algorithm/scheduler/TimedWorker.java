@@ -4,10 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A worker of a server or a peer, as the {@link Roster} sees it. */
 public interface TimedWorker {
-  /** What has been measured of its steps. */
   StepTimes steps();
 
-  /** Its link, which the roster has made. */
+  /**
+   * The worker's link, which the roster has created.
+   */
   Link link();
 
   /** The rounds that it has begun. */
@@ -16,13 +17,17 @@ public interface TimedWorker {
   /** The most parts into which its trainer can divide a batch. */
   int parts();
 
-  /** Whether the others can take its samples. */
+  /**
+   * Whether other workers can take its samples, so that it may be told to wait.
+   */
   boolean mayWait();
 
   /** Whether it is in the run, and not in quarantine. */
   boolean usable();
 
-  /** The roster's latest decision, if that has been carried out and the worker waits. */
+  /**
+   * The decision by which the worker waits at present; null if it does not wait.
+   */
   @Nullable Wait setAside();
 
   /** The round that it is training; null if there is none, or if its start is not known. */

@@ -1,14 +1,15 @@
 package org.estafette.algorithm.scheduler;
 
 /**
- * How long an exchange of compressed updates has taken.
+ * The measured time of one exchange.
  *
- * @param bits of each parameter; 32 if they were not compressed. A fragment counts with its share
- *     of the model
+ * @param bits of each parameter; 32 if they were not compressed. A fragment counts with its share of the model
  */
 public record Transfer(double bits, double seconds) {
 
-  /** Whether the numbers can be true; nobody vouches for those of a guest. */
+  /**
+   * Whether the numbers are possible, since a guest can report anything.
+   */
   boolean isPlausible() {
     return bits > 0 && bits <= Float.SIZE && seconds >= 0 && Double.isFinite(seconds);
   }

@@ -7,18 +7,19 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * The roster's decision that a worker takes no part for now. Every reason that users read is made
- * here.
+ * The roster's decision that a worker takes no part for now. Every reason that users read is made here.
  *
  * @param at when the worker was last found too slow
  * @param tries whether the worker gets a trial round now and then
- * @param text writes the reason, which few decisions are asked for
+ * @param text builds the reason lazily, since few reasons are ever shown
  */
 public record Wait(double at, boolean tries, Supplier<String> text) {
   private static final String PROCESSOR = "a GPU or more free cores";
   private static final String LINK = "a faster link";
 
-  /** Why the worker waits, and what would help; empty if that is not worth a word. */
+  /**
+   * Why the worker waits, and what would help; empty if there is nothing to tell the user.
+   */
   public String reason() {
     return text.get();
   }
@@ -29,9 +30,9 @@ public record Wait(double at, boolean tries, Supplier<String> text) {
   }
 
   /**
-   * Its measured step or link is too slow for the plan.
+   * The worker's measured step or link is too slow for the plan.
    *
-   * @param margin by which a worker that waits must beat the limits. The pace's link includes it
+   * @param margin the factor by which a waiting worker must beat the limits. The pace's exchange time already includes it
    */
   static Wait tooSlow(double at, LinkTimes link, Pace pace, RoundPlan plan, double margin) {
     double step = plan.fastestStep();
@@ -66,7 +67,9 @@ public record Wait(double at, boolean tries, Supplier<String> text) {
             : PROCESSOR);
   }
 
-  /** Its line needs so many steps for a model in two bits, and the run allows only so many. */
+  /**
+   * The link needs {@code steps} for a model in two bits, and the run allows {@code most}.
+   */
   static Wait slowLine(double at, double steps, double most, boolean tries) {
     Wait wait =
         of(
@@ -80,7 +83,9 @@ public record Wait(double at, boolean tries, Supplier<String> text) {
     return new Wait(at, tries, wait.text());
   }
 
-  /** Its round has been out for so many seconds, in which the fastest takes so many steps. */
+  /**
+   * The round is still out after {@code seconds}, or {@code steps} of the fastest worker.
+   */
   static Wait overdue(double at, double seconds, double steps) {
     return seconds < 1
         ? since(at)
@@ -101,7 +106,9 @@ public record Wait(double at, boolean tries, Supplier<String> text) {
         places);
   }
 
-  /** The others deliver the last steps of the run sooner. */
+  /**
+   * The other workers will finish the run before this worker's next step arrives.
+   */
   public static Wait nearTheEnd(double at, TimedWorker worker) {
     return of(
         at,

@@ -62,7 +62,9 @@ public interface Weighting {
     return passesOverWorkers() && worker.distrusted();
   }
 
-  /** The outer momentum for which the latest weights have left room. */
+  /**
+   * The outer momentum that the latest weights assume.
+   */
   default LongRounds longRounds() {
     return LongRounds.NONE;
   }
@@ -70,7 +72,7 @@ public interface Weighting {
   /**
    * What a simulation must save to go on bit for bit.
    *
-   * @param claims three numbers of each worker's {@link InFlight}
+   * @param claims the state of each worker's {@link InFlight}
    */
   record State(Agreement.State agreement, List<List<Double>> claims) {}
 
@@ -79,6 +81,5 @@ public interface Weighting {
     return null;
   }
 
-  /** Goes on from a saved state. */
   default void restore(State saved, ScheduledWorkers workers) {}
 }

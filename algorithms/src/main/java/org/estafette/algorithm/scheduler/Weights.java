@@ -44,19 +44,19 @@ public final class Weights implements Weighting {
   }
 
   /**
-   * An update's weight relative to that of the fastest worker. An optimizer like Adam takes a step
-   * of the same length on any batch, whose signal grows with the root of its samples. A worker that
-   * takes fewer steps has older momentum, and counts less.
+   * An update's weight relative to that of the fastest worker. An optimizer like Adam takes a step of the same length on any batch, and the signal in it grows with the root of the batch size. A worker that takes fewer steps has older momentum, and counts less.
    *
    * @param pace the worker's steps during one of the fastest worker's
-   * @param share of a whole batch that each of them has
+   * @param share the share of a whole batch that each step has
    */
   static double relative(double pace, double share) {
     double steps = Math.clamp(pace, 1e-3, 1);
     return steps * freshness(steps) * Math.sqrt(share);
   }
 
-  /** What a sample is worth in steps of that pace, from 0 to 1. */
+  /**
+   * The staleness discount, from 0 to 1, for a worker with that speed relative to the fastest.
+   */
   static double freshness(double pace) {
     return Math.min(1, FRESH_STEPS * pace);
   }
@@ -81,9 +81,7 @@ public final class Weights implements Weighting {
   }
 
   /**
-   * A round that is still out cannot have a higher pace than its age allows. Lowering its weight at
-   * once leaves the others more, so a worker that hangs does not throttle them. The age is the
-   * smaller of two measures, because time alone would count a pause of the whole run.
+   * Lowers the weight of a round that is overdue. Doing so before its push arrives leaves more weight to the others, so a worker that hangs does not throttle them. The round's age is the smaller of the elapsed time and the steps applied meanwhile, because time alone would count a pause of the whole run.
    */
   private static void discountIfLate(
       ScheduledWorker worker, ScheduledWorkers workers, RoundPlan plan, double now) {
@@ -97,7 +95,7 @@ public final class Weights implements Weighting {
     }
     double pace = FRESH_STEPS * (round.steps() + worker.earlierSteps()) / age;
     if (Double.isNaN(worker.speed()) && age >= FIRST_DELAY * round.steps()) {
-      // It was taken for as fast as any only because nothing was known when the run began.
+      // The worker has counted as fast only because no speed was known when the run began.
       pace = Math.min(pace, UNKNOWN_PACE);
     }
     if (pace < 1) {
@@ -105,7 +103,9 @@ public final class Weights implements Weighting {
     }
   }
 
-  /** The learning rate may grow with this number, which must therefore match the weights. */
+  /**
+   * Leaves out unproven workers as the weights do, because the learning rate may grow with this number.
+   */
   @Override
   public double batchesOfAll(ScheduledWorker worker, ScheduledWorkers workers) {
     double all = worker.batchesOfAll();
@@ -115,7 +115,9 @@ public final class Weights implements Weighting {
     return Math.max(1, all);
   }
 
-  /** Whether the worker has never delivered, and the others no longer leave room for it. */
+  /**
+   * Whether the worker has never pushed, and its first round has only a newcomer's small weight.
+   */
   private static boolean isUnproven(ScheduledWorker worker) {
     return Double.isNaN(worker.speed())
         && worker.training()
@@ -140,7 +142,7 @@ public final class Weights implements Weighting {
         late |= worker.round().overlaps();
       }
     }
-    // A worker that is alone trains as it would without us.
+    // A lone worker must train exactly like a plain training loop.
     longRounds =
         mayBeLong && count > 1 ? LongRounds.of(roster.plan(), longest, late) : LongRounds.NONE;
   }
@@ -203,7 +205,8 @@ public final class Weights implements Weighting {
     for (ScheduledWorker worker : workers.all()) {
       if ((share == 0 || worker != longest) && (worker == sender || worker.training())) {
         InFlight flight = worker.inFlight();
-        // A weight cannot be taken back, so no round gains a majority when others end unfinished.
+        // An applied weight cannot be taken back, so this round must not gain a majority later,
+        // when other rounds end unfinished.
         flight.outweighed = true;
         if (share > 0) {
           flight.room = Math.min(flight.room, rest * worker.round().steps());
@@ -213,9 +216,7 @@ public final class Weights implements Weighting {
   }
 
   /**
-   * A long round's share of all steps that were taken or begun meanwhile, if it has twice as many
-   * as all others; otherwise 0. Without this, it would leave room for workers who came only for a
-   * step or two.
+   * A long round's share of all steps that were taken or begun meanwhile, if it has over twice as many as all others; otherwise 0. Without this floor on its weight, it would leave room for workers that came only for a step or two.
    */
   private static double majority(ScheduledWorker sender, ScheduledWorkers workers) {
     Round round = sender.round();
@@ -254,11 +255,9 @@ public final class Weights implements Weighting {
   }
 
   /**
-   * How far the crowd should move, where one worker's round is 1. Small steps, and short rounds in
-   * a long run, are mostly noise, which shorter steps average out. A worker that is alone in its
-   * run trains as it would without us.
+   * How far all workers together should move the model, where one worker's round is 1. Small batches, and short rounds in a long run, give mostly noise, which a lower rate averages out. A lone worker gets 1, and so trains like a plain training loop.
    *
-   * @param stepTokens of all workers during a step of the fastest, each weighed as its update is
+   * @param stepTokens the tokens of all workers during a step of the fastest, each weighted as its update is
    * @param steps of the fastest worker between two exchanges of a parameter
    */
   private double outerRate(double stepTokens, int steps, RoundPlan plan) {

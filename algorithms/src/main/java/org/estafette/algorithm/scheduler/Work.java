@@ -7,7 +7,6 @@ package org.estafette.algorithm.scheduler;
  * @param share of a whole batch that each of them has
  */
 public record Work(int steps, double share) {
-  /** So many steps on whole batches. */
   public static Work whole(int steps) {
     return new Work(steps, 1);
   }
@@ -22,7 +21,6 @@ public record Work(int steps, double share) {
     return Math.clamp(Math.round(share * batch), 1, batch);
   }
 
-  /** This work with another number of steps. */
   public Work withSteps(int other) {
     return new Work(other, share);
   }

@@ -64,13 +64,17 @@ public final class DeviceTrainer implements LocalTrainer {
 
   private long optimizerStep;
 
-  /** Where in the data the round began. */
+  /**
+   * The position in the data at which the round began.
+   */
   private int shard;
 
   private long shardStep;
   private StepSamples firstStep = new StepSamples(0, 0, 1);
 
-  /** Whether the gradient holds the answer to an exchange. */
+  /**
+   * Whether the gradient vector holds the result of an optimizer's own exchange, in place of Δ.
+   */
   private boolean answered;
 
   private double gradientNorm;
@@ -135,8 +139,7 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /**
-   * What a trainer with these arguments allocates when it is made. On the CPU that lacks the
-   * round's start, which is either shared or copied on {@link #load}. Allocates nothing.
+   * What a trainer with these arguments allocates at construction. On the CPU that excludes the round's initial parameters, which are shared or copied on {@link #load}. Allocates nothing.
    */
   public static Footprint footprint(
       String holder, Device device, Model model, TrainerOptions options, boolean asynchronous) {
@@ -224,7 +227,9 @@ public final class DeviceTrainer implements LocalTrainer {
     }
   }
 
-  /** The vector itself, or a copy that is valid until the next. */
+  /**
+   * The vector itself if it is float32, or else a copy that is valid until the next call.
+   */
   private Float32Vector inFloat32(FlatVector vector) {
     if (vector instanceof Float32Vector f) {
       return f;
@@ -244,7 +249,9 @@ public final class DeviceTrainer implements LocalTrainer {
     return round;
   }
 
-  /** Returns the round if the optimizer has taken it on its own; otherwise steps must follow. */
+  /**
+   * Begins a round. Returns its result if the optimizer has run it on its own; otherwise null, and {@link #takeSteps} must follow.
+   */
   public @Nullable TrainedRound beginRound(TrainOrder order, BooleanSupplier interrupted) {
     if (options.resetEachRound() && order.phase() == 0) {
       resetOptimizer();
@@ -351,7 +358,9 @@ public final class DeviceTrainer implements LocalTrainer {
         figures.means());
   }
 
-  /** Follows the last step of a round with that mean loss. */
+  /**
+   * Ends a round after its last step; {@code loss} is the round's mean loss.
+   */
   public void endRound(double loss) {
     step.endRound();
     if (adaptive != null) {
@@ -361,7 +370,9 @@ public final class DeviceTrainer implements LocalTrainer {
     resetIfDiverged(loss);
   }
 
-  /** The batches of the round after the optimizer step that follows so many. */
+  /**
+   * The count of the round's batches at the first optimizer step after {@code batches}.
+   */
   public int endOfStep(TrainOrder order, int batches) {
     int end = batches + 1;
     while (!endsStep(order, end)) {
@@ -424,10 +435,10 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /**
-   * gradient ← the weighted mean of those since the last step.
+   * gradient ← the weighted mean of the batches' gradients since the last optimizer step.
    *
-   * @param terms of the last batch
-   * @param all terms of all the batches
+   * @param terms the loss terms of the last batch
+   * @param all the loss terms of all the batches
    */
   private void takeMean(int batches, int terms, long all) {
     if (batches > 1 && all > 0) {
@@ -509,8 +520,7 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /**
-   * Δ takes the gradient's memory but not its vector: a push may still be under way, or wait to be
-   * sent again, when the next round writes gradients.
+   * Frees the gradient's pages before Δ is written to a vector of its own. Δ cannot share the gradient's vector, because a push may still be under way, or wait to be resent, when the next round writes gradients.
    */
   @Override
   public Lease finishRound(Supplier<Lease> leases) {
@@ -540,7 +550,7 @@ public final class DeviceTrainer implements LocalTrainer {
     } else if (!into.equals(gradient)) {
       device.copy(gradient, into);
     }
-    uncovered.clear(into); // The end of an overlap may have rounded them.
+    uncovered.clear(into); // The end of an overlap may have left rounding errors in the uncovered parameters.
     if (options.preparation() != null) {
       options.preparation().prepare(device, into, shard, shardStep);
     }

@@ -30,7 +30,9 @@ public final class DeviceValidator implements LocalScorer {
   private final Plan plan;
   private final DeviceArena arena;
 
-  /** Keeps the memory that {@link #parameters} points to. */
+  /**
+   * Keeps the memory to which {@link #parameters} points reachable.
+   */
   @SuppressWarnings("UnusedVariable")
   private @Nullable Float32Vector loaded;
 
@@ -39,7 +41,7 @@ public final class DeviceValidator implements LocalScorer {
   /**
    * The elements of the arena.
    *
-   * @param copy for the parameters; 0 if they are read in place
+   * @param copy the elements of a copy of the parameters; 0 if they are read in place
    */
   private record Plan(long copy, long activations) {
     static Plan of(Device device, Model model) {

@@ -10,12 +10,9 @@ import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pseudo-gradient Δ = start − end that is not computed until it is read, so that a codec, or a
- * server in the same process, can compute it on the way. Thread-safe.
+ * A pseudo-gradient Δ = start − end that is computed only when it is read, so that a codec, or a server in the same process, can subtract during its own pass over memory. Thread-safe.
  *
- * <p>If it has only a {@link #fragment}, Δ is zero elsewhere, and the trainer keeps its steps there
- * for a later push. The holder of {@link #start} may then change that fragment of it in place, and
- * begin the next round with the same vector.
+ * <p>If it has only a {@link #fragment}, Δ is zero elsewhere, and the trainer keeps its steps there for a later push. The holder of {@link #start} may then change that fragment of it in place, and begin the next round with the same vector.
  */
 public final class Difference implements Lease, ReadableVector {
   private final Lease start;
@@ -44,7 +41,9 @@ public final class Difference implements Lease, ReadableVector {
     this.leases = leases;
   }
 
-  /** The blocks outside of which Δ is zero; null if there are none such. */
+  /**
+   * The blocks outside of which Δ is zero; null if Δ covers the whole model.
+   */
   public @Nullable Blocks fragment() {
     return fragment;
   }
@@ -98,7 +97,9 @@ public final class Difference implements Lease, ReadableVector {
     return squaredNorm;
   }
 
-  /** A codec needs no norm, and the server keeps the start finite, so the end alone may tell. */
+  /**
+   * Checks only the end if the push will be encoded. That suffices because the server keeps the start finite, and it saves computing a norm that a codec does not need.
+   */
   @Override
   public synchronized boolean isFinite() {
     if (computed != null) {
@@ -122,7 +123,9 @@ public final class Difference implements Lease, ReadableVector {
     }
   }
 
-  /** Called before the end changes or is freed. */
+  /**
+   * Computes Δ now if anybody still holds it, because {@code end} is about to change or be freed.
+   */
   synchronized void detach() {
     if (holders > 0) {
       vector();

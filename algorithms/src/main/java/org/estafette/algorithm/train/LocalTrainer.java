@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * thread. Used by one thread at a time.
  */
 public interface LocalTrainer extends AutoCloseable {
-  /** Number of parameters. */
   long dimension();
 
   /** Precision of the vectors that {@link #load} reads and {@link #pseudoGradient} writes. */
@@ -35,11 +34,7 @@ public interface LocalTrainer extends AutoCloseable {
   }
 
   /**
-   * Takes the local steps of a round. Only {@code interrupted}, which is polled between steps, can
-   * change their number. After NaN or infinity the inner optimizer is reset, so that nothing of
-   * this round remains after the next {@link #load}.
-   *
-   * @return what was done
+   * Takes the local steps of a round. Only {@code interrupted}, which is polled between steps, can change their number. After NaN or infinity the inner optimizer is reset, so that nothing of this round remains after the next {@link #load}.
    */
   TrainedRound train(TrainOrder order, BooleanSupplier interrupted);
 
@@ -98,7 +93,9 @@ public interface LocalTrainer extends AutoCloseable {
    *     on without awaiting it
    */
   record Push(Lease delta, PendingCopy copy, CompletionStage<?> done) {
-    /** One that tells of its completion only if it is asked. */
+    /**
+     * A push whose completion is known only by awaiting the copy.
+     */
     public Push(Lease delta, PendingCopy copy) {
       this(delta, copy, new CompletableFuture<>());
     }
@@ -169,7 +166,6 @@ public interface LocalTrainer extends AutoCloseable {
     return state();
   }
 
-  /** Restores a saved state. */
   void restore(TrainerState state);
 
   @Override

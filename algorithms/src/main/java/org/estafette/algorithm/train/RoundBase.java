@@ -18,19 +18,25 @@ import org.jspecify.annotations.Nullable;
 public final class RoundBase implements AutoCloseable {
   private @Nullable Lease start;
 
-  /** The fragment of the latest push, as long as the round that follows it has no base. */
+  /**
+   * The fragment of the latest push, until the following round has got its base.
+   */
   private @Nullable Blocks pushed;
 
   private @Nullable Difference lent;
 
-  /** Begins a round whose y is x. The lease is retained. */
+  /**
+   * Begins a round from these parameters, so with y = x. The lease is retained.
+   */
   public void set(Lease parameters) {
     Lease held = parameters.retain();
     close();
     start = held;
   }
 
-  /** x; null between a push of all blocks and the next base. */
+  /**
+   * The base x; null between a push of all blocks and the next base.
+   */
   public @Nullable Float32Vector vector() {
     return start == null ? null : (Float32Vector) start.vector();
   }
@@ -49,7 +55,7 @@ public final class RoundBase implements AutoCloseable {
    * Ends the round with x − y.
    *
    * @param end y, which must not change before the next call
-   * @param fragment the blocks of y that are there; null for all
+   * @param fragment the blocks of y that have been copied to {@code end}; null for all
    */
   public Difference difference(
       Float32Vector end, @Nullable Blocks fragment, Supplier<Lease> leases) {
@@ -96,7 +102,9 @@ public final class RoundBase implements AutoCloseable {
     }
   }
 
-  /** Lets go of x and y. Another round may be {@link #set} afterwards. */
+  /**
+   * Releases x and y. Another round may be {@link #set} afterwards.
+   */
   @Override
   public void close() {
     detach();

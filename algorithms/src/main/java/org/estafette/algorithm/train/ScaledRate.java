@@ -36,8 +36,7 @@ public record ScaledRate(LearningRate alone, double highest) implements Learning
   }
 
   /**
-   * The n for which a push must weigh 1 / n to go as far as it should among {@code now} workers, if
-   * its steps had that rate because they were meant for {@code planned} ones.
+   * The n such that a push must weigh 1 / n among {@code now} workers, if its learning rate was scaled for {@code planned} workers.
    */
   public double workersToAverage(double rate, double planned, double now) {
     return planned + (now - planned) * Math.min(1, rate / highest);

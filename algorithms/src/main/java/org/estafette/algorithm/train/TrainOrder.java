@@ -34,7 +34,6 @@ public record TrainOrder(
     return scheduleStep + step * scheduleStride;
   }
 
-  /** The same work in another phase. */
   public TrainOrder atPhase(int other) {
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, other, share);
   }
@@ -44,7 +43,6 @@ public record TrainOrder(
     return new TrainOrder(steps, shard, step, scheduleStep, scheduleStride, phase, share);
   }
 
-  /** The same steps on that share of their batches. */
   public TrainOrder withShare(double other) {
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, phase, other);
   }

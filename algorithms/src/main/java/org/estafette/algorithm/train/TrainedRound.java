@@ -68,12 +68,10 @@ public record TrainedRound(
     return copy(tokens, counted, trained, figures);
   }
 
-  /** This result with these figures. */
   public TrainedRound withFigures(Map<String, Double> named) {
     return named.equals(figures) ? this : copy(tokens, counted, coverage, named);
   }
 
-  /** This result with other numbers of tokens. */
   TrainedRound withTokens(long seen, long terms) {
     return copy(seen, terms, coverage, figures);
   }

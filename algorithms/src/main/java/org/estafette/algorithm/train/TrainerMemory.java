@@ -99,7 +99,9 @@ final class TrainerMemory implements AutoCloseable {
     return plan.onHost();
   }
 
-  /** A vector of the host as such a device sees it. The caller keeps the vector reachable. */
+  /**
+   * Views a host vector as a vector of such a device. The caller keeps it reachable.
+   */
   static DeviceVector inPlace(Float32Vector vector) {
     return new DeviceVector(vector.address(), vector.length());
   }

@@ -13,7 +13,6 @@ import org.estafette.memory.FlatVector;
  * @param numbers its scalar state
  */
 public record TrainerState(long optimizerStep, List<FlatVector> moments, List<Double> numbers) {
-  /** Copies the lists, not the vectors. */
   public TrainerState {
     moments = List.copyOf(moments);
     numbers = List.copyOf(numbers);
@@ -24,7 +23,6 @@ public record TrainerState(long optimizerStep, List<FlatVector> moments, List<Do
     this(optimizerStep, moments, List.of());
   }
 
-  /** The state of an optimizer's step. */
   static TrainerState of(long optimizerStep, List<FlatVector> moments, InnerOptimizer.Step step) {
     return new TrainerState(optimizerStep, moments, Arrays.stream(step.numbers()).boxed().toList());
   }

@@ -78,7 +78,9 @@ record TrainerVectors(
     return Math.ceilDiv(length, LINE) * LINE;
   }
 
-  /** The elements of the vectors and the optimizer's workspace. */
+  /**
+   * The elements of the trainer's vectors and the optimizer's workspace.
+   */
   long own() {
     int vectors = 2 + (onHost ? 0 : 1) + moments + (transfer ? 1 : 0) + (sum ? 1 : 0);
     return Math.addExact(vectors * stride(), workspace);
@@ -89,7 +91,9 @@ record TrainerVectors(
     return activations == 0 ? own() : aligned(own());
   }
 
-  /** The first place at which activations may begin behind that many elements. */
+  /**
+   * Rounds an offset up to one at which activations may begin.
+   */
   static long aligned(long elements) {
     return Math.ceilDiv(elements, BOUNDARY) * BOUNDARY;
   }

@@ -66,7 +66,6 @@ public final class FedOpt implements OuterOptimizer {
    */
   public record Coefficients(
       double rate, double beta1, double beta2, double tau, boolean unbiased) {
-    /** Checks the ranges. */
     public Coefficients {
       if (!(rate > 0 && tau > 0 && beta1 >= 0 && beta1 < 1 && beta2 >= 0 && beta2 < 1)) {
         throw new IllegalArgumentException(
@@ -176,7 +175,6 @@ public final class FedOpt implements OuterOptimizer {
     return new FedOpt(rule, c, 0, r.length(), r.precision());
   }
 
-  /** {@code outer.rule = "fedadagrad"}. */
   @AutoService(OuterProvider.class)
   public static final class FedAdagrad extends Provider {
     private static final Option<Double> NO_MOMENTUM = OuterOptions.MOMENTUM.withDefault(0.0);
@@ -193,7 +191,6 @@ public final class FedOpt implements OuterOptimizer {
     }
   }
 
-  /** {@code outer.rule = "fedadam"}. */
   @AutoService(OuterProvider.class)
   public static final class FedAdam extends Provider {
     private static final Option<Boolean> UNBIASED =
@@ -211,7 +208,6 @@ public final class FedOpt implements OuterOptimizer {
     }
   }
 
-  /** {@code outer.rule = "fedyogi"}. */
   @AutoService(OuterProvider.class)
   public static final class FedYogi extends Provider {
     @Override
@@ -226,7 +222,6 @@ public final class FedOpt implements OuterOptimizer {
     }
   }
 
-  /** Base class of the three rules' providers. */
   abstract static class Provider implements OuterProvider {
     @Override
     public boolean needsRateSearch() {

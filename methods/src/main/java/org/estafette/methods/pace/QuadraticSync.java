@@ -22,7 +22,6 @@ import org.estafette.algorithm.pace.LocalStepsProvider;
  * @param alpha α; 0 keeps H at its minimum
  */
 public record QuadraticSync(int minSteps, double alpha) implements LocalSteps {
-  /** Checks the numbers. */
   public QuadraticSync {
     if (minSteps < 1 || !(alpha >= 0)) {
       throw new IllegalArgumentException(
@@ -56,7 +55,6 @@ public record QuadraticSync(int minSteps, double alpha) implements LocalSteps {
     return "by the learning rate";
   }
 
-  /** {@code local-steps.schedule = "qsr"}. */
   @AutoService(LocalStepsProvider.class)
   public static final class Provider implements LocalStepsProvider {
     private static final Option<Double> ALPHA =

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ByRewardSteps extends BySpeed {
   /**
-   * The {@linkplain #age age} beyond which a push is refused. A worker that is so slow waits, so it
-   * takes a pause or a first round to get there.
+   * The {@linkplain #age age} beyond which a push is refused. A worker that is always so slow is told to wait, so only a pause or a first round leads to such a push.
    */
   private static final double MOST_AGE = 16;
 
@@ -41,7 +40,8 @@ final class ByRewardSteps extends BySpeed {
   @Override
   public Outcome.@Nullable Refused expired(
       PseudoGradient push, ScheduledWorker sender, ScheduledWorkers workers, double at) {
-    // A prompt push is not lost because another's long round has arrived just before it.
+    // Elapsed time caps the age, so that a prompt push is not lost because another worker's long
+    // round was applied just before it.
     double meanwhile = (at - sender.round().assignedAt()) * workers.fastestSpeed();
     double age = Math.min(age(push, sender, workers), meanwhile / push.report().steps());
     return age > MOST_AGE && sender.mayWait() && !sender.ownData()

@@ -11,11 +11,7 @@ import org.estafette.algorithm.scheduler.ScheduledWorkers;
 import org.estafette.algorithm.train.ScaledRate;
 
 /**
- * The mean of asynchronous workers with a {@link ScaledRate}: a push weighs its share of all steps.
- * The round's rate was scaled for the workers of its time, so the share is never above what it was
- * then, and newcomers lower it only as far as they would have shortened the steps. A push that
- * comes more than {@link #TOLERATED_DELAY} times as late as planned has that many times the share
- * that it really had, so the weight falls without a jump.
+ * Averages asynchronous workers with a {@link ScaledRate}: a push weighs its share of all steps. The round's learning rate was scaled for the workers at its start. So the share never exceeds what it was then, and newcomers lower it only as far as they would have lowered the rate. A push that comes more than {@link #TOLERATED_DELAY} times as late as planned gets that many times its real share, so the weight falls without a jump.
  */
 final class ByShareOfSteps extends BySpeed {
   /** The factor by which a round may be late without counting as stale: pushes come in bursts. */

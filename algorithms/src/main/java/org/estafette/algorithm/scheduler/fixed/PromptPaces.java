@@ -2,7 +2,9 @@ package org.estafette.algorithm.scheduler.fixed;
 
 import org.estafette.algorithm.scheduler.PaceRules;
 
-/** Has the paces follow each report exactly, once every worker has been heard. */
+/**
+ * Updates the paces after each report, once every worker has reported.
+ */
 final class PromptPaces implements PaceRules {
   @Override
   public boolean isDue(int heard, int live, boolean cutOff) {

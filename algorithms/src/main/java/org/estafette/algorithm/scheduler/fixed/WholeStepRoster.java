@@ -27,9 +27,13 @@ public final class WholeStepRoster extends Roster {
   /** Which workers wait. */
   public enum Waiting {
     NOBODY,
-    /** Those that add less than a tenth to the workers that are twice as fast. */
+    /**
+     * A worker waits if it adds less than a tenth to the workers that are twice as fast.
+     */
     ADDS_LITTLE,
-    /** Those whose step outlasts 32 of the fastest worker's. */
+    /**
+     * A worker waits if its step outlasts 32 steps of the fastest worker.
+     */
     STALE;
 
     /** The most seconds that a step may take, among known steps in ascending order. */
@@ -47,11 +51,17 @@ public final class WholeStepRoster extends Roster {
     }
   }
 
-  /** How the time of a worker's next step is expected from those before. */
+  /**
+   * How the time of a worker's next step is predicted.
+   */
   public enum Estimate {
-    /** It is that of the latest round, as in the published schedules. */
+    /**
+     * By its latest round, as in the published schedules.
+     */
     LATEST,
-    /** It is a mean, because the steps of a run with rewards vary with their answers. */
+    /**
+     * By a running mean, because the steps of a run with rewards vary with their answers.
+     */
     SMOOTHED
   }
 
@@ -116,7 +126,9 @@ public final class WholeStepRoster extends Roster {
     }
   }
 
-  /** One slow step of the fastest worker must not end a wait, so it lasts for a step longer. */
+  /**
+   * One slow step of the fastest worker must not end a wait, so a wait lasts for one more step of the waiting worker.
+   */
   @Override
   public @Nullable Wait review(TimedWorker worker, double now) {
     Wait wait = super.review(worker, now);
