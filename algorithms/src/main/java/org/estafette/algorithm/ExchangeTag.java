@@ -18,9 +18,6 @@ public record ExchangeTag(int exchange, int part, double mass, int steps) {
     this(exchange, part, mass, 0);
   }
 
-  /**
-   * @throws IllegalArgumentException if a number is negative or the mass is not finite
-   */
   public ExchangeTag {
     if (exchange < 0 || part < 0 || steps < 0 || !(mass >= 0 && mass < Double.POSITIVE_INFINITY)) {
       throw new IllegalArgumentException(

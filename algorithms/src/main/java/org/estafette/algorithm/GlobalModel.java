@@ -23,7 +23,6 @@ public record GlobalModel(
     long base,
     @Nullable NamedSums sums)
     implements Update.Conflatable {
-  /** An answer that carries its tensor. */
   public GlobalModel(
       Header header,
       Lease parameters,
@@ -34,7 +33,6 @@ public record GlobalModel(
     this(header, parameters, answers, outcome, assignment, base, null);
   }
 
-  /** An answer with whole parameters. */
   public GlobalModel(
       Header header,
       Lease parameters,

@@ -11,9 +11,6 @@ import org.apiguardian.api.API;
  */
 @API(status = API.Status.STABLE)
 public record MergedPush(List<PseudoGradient> members) implements Update.Contribution {
-  /**
-   * @throws IllegalArgumentException if there are fewer than two members
-   */
   public MergedPush {
     members = List.copyOf(members);
     if (members.size() < 2) {
@@ -21,7 +18,6 @@ public record MergedPush(List<PseudoGradient> members) implements Update.Contrib
     }
   }
 
-  /** The header of the first member. */
   @Override
   public Header header() {
     return members.getFirst().header();

@@ -8,7 +8,6 @@ package org.estafette.algorithm;
 public interface Participant extends AutoCloseable {
   void on(Event event, Effects effects);
 
-  /** Releases the leases it holds; by default there are none. */
   @Override
   default void close() {}
 }

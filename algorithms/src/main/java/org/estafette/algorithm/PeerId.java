@@ -41,7 +41,6 @@ public record PeerId(int slot) implements Comparable<PeerId> {
     return slot - FIRST_SUBSERVER;
   }
 
-  /** Whether this is a {@linkplain #subserver(int) subserver}. */
   public boolean isSubserver() {
     return slot >= FIRST_SUBSERVER && slot < FIRST_SUBSERVER + MAX_SUBSERVERS;
   }

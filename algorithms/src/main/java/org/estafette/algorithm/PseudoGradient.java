@@ -20,7 +20,6 @@ public record PseudoGradient(
     this(header, delta, report, null);
   }
 
-  /** The same push with another lease for Δ; the present one stays open. */
   public PseudoGradient with(Lease other) {
     return new PseudoGradient(header, other, report, outline);
   }

@@ -42,12 +42,10 @@ public record Pull(Header header, double secondsPerStep, boolean diverged, @Null
    */
   public record Initial(boolean ofSeed, String digest) {}
 
-  /** For a worker that accepts answers in plain float32 only. */
   public Pull(Header header, double secondsPerStep, boolean diverged) {
     this(header, secondsPerStep, diverged, null);
   }
 
-  /** For a worker whose last round did not diverge. */
   public Pull(Header header, double secondsPerStep) {
     this(header, secondsPerStep, false);
   }

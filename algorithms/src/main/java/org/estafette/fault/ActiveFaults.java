@@ -14,7 +14,6 @@ public final class ActiveFaults {
   /** The reason given for the loss of a corrupted message. */
   public static final String CHECKSUM = "checksum";
 
-  /** Normal delivery. */
   public static final Impairment CLEAR = new Impairment("", 0, Double.NaN);
 
   private final long seed;
@@ -53,12 +52,10 @@ public final class ActiveFaults {
    * @param duplicateDelay seconds between its arrival and that of a duplicate; NaN if there is none
    */
   public record Impairment(String lost, double delay, double duplicateDelay) {
-    /** Whether it arrives. */
     public boolean arrives() {
       return lost.isEmpty();
     }
 
-    /** Whether it arrives twice. */
     public boolean twice() {
       return !Double.isNaN(duplicateDelay);
     }

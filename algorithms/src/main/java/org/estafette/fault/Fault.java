@@ -65,7 +65,6 @@ public sealed interface Fault {
       }
     }
 
-    /** The worker that the part belongs to. */
     public PeerId who() {
       return FaultKind.named(fault).getFirst();
     }
@@ -85,7 +84,6 @@ public sealed interface Fault {
 
   /** All messages between {@code side} and the other participants are lost, in both directions. */
   record Partition(SortedSet<PeerId> side, double seconds) implements Fault {
-    /** Copies the set and validates the arguments. */
     public Partition {
       side = Collections.unmodifiableSortedSet(new TreeSet<>(side));
       if (side.isEmpty()) {
@@ -94,12 +92,10 @@ public sealed interface Fault {
       checkDuration("seconds", seconds);
     }
 
-    /** Isolates the given participants. */
     public Partition(Set<PeerId> side, double seconds) {
       this(new TreeSet<>(side), seconds);
     }
 
-    /** Whether the two participants are on different sides. */
     boolean separates(PeerId one, PeerId other) {
       return side.contains(one) != side.contains(other);
     }

@@ -6,19 +6,13 @@ import java.util.Locale;
  * Reports the start, an effect or the end of a fault.
  *
  * @param id number of the fault within the run, from 1
- * @param fault the fault
- * @param phase what is reported
  * @param text human-readable description
  * @param met how often it has taken effect so far; 0 if unknown
  */
 public record FaultEvent(long id, Fault fault, Phase phase, String text, long met) {
-  /** The phase of a fault. */
   public enum Phase {
-    /** The fault is now active. */
     BEGAN,
-    /** The fault has had an effect. */
     EFFECT,
-    /** The fault has ended. */
     ENDED,
     /** This kind of run does not support the fault, so it was not injected. */
     NOT_CARRIED_OUT;
@@ -32,7 +26,6 @@ public record FaultEvent(long id, Fault fault, Phase phase, String text, long me
   /** Receives the events. */
   @FunctionalInterface
   public interface Listener {
-    /** Ignores all events. */
     Listener NONE = (at, event) -> {};
 
     /**

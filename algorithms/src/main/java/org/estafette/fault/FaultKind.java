@@ -6,37 +6,21 @@ import org.estafette.algorithm.PeerId;
 
 /** The kinds of faults, as named in plans, events and counters. */
 public enum FaultKind {
-  /** {@link Fault.Kill}. */
   KILL("restarts"),
-  /** {@link Fault.Freeze}. */
   FREEZE("pauses"),
-  /** {@link Fault.Slow}. */
   SLOW("slowdowns"),
-  /** {@link Fault.Cut}. */
   CUT("messages blocked"),
-  /** {@link Fault.Partition}. */
   PARTITION("messages blocked"),
-  /** {@link Fault.Lose}. */
   LOSE("messages lost"),
-  /** {@link Fault.Delay}. */
   DELAY("messages delayed"),
-  /** {@link Fault.Duplicate}. */
   DUPLICATE("messages duplicated"),
-  /** {@link Fault.Reorder}. */
   REORDER("messages held back"),
-  /** {@link Fault.Corrupt}. */
   CORRUPT("messages corrupted"),
-  /** {@link Fault.Poison}. */
   POISON("pseudo-gradients corrupted"),
-  /** {@link Fault.FillDisk}. */
   FILL_DISK("writes refused"),
-  /** {@link Fault.FillShm}. */
   FILL_SHM("streams refused"),
-  /** {@link Fault.KillDriver}. */
   KILL_DRIVER("drivers killed"),
-  /** {@link Fault.SkewClock}. */
   SKEW_CLOCK("readings skewed"),
-  /** {@link Fault.Isolate}. */
   ISOLATE("isolations");
 
   private final String effect;
@@ -55,7 +39,6 @@ public enum FaultKind {
     return times + " " + effect;
   }
 
-  /** The kind of a fault. */
   public static FaultKind of(Fault fault) {
     return switch (fault) {
       case Fault.Kill f -> KILL;
@@ -80,7 +63,6 @@ public enum FaultKind {
     };
   }
 
-  /** The participants that a fault refers to. */
   public static List<PeerId> named(Fault fault) {
     return switch (fault) {
       case Fault.Kill f -> List.of(f.who());
@@ -113,7 +95,6 @@ public enum FaultKind {
     };
   }
 
-  /** A readable description of a fault. */
   public static String text(Fault fault) {
     return switch (fault) {
       case Fault.Kill f ->

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
  * @param versioned in the order of their versions
  */
 public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned) {
-  /** The plan without faults. */
   public static final FaultPlan NONE = new FaultPlan(0, List.of());
 
   /**
@@ -48,12 +47,10 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
     versioned = versioned.stream().sorted(Comparator.comparingLong(AtVersion::version)).toList();
   }
 
-  /** A plan with timed faults only. */
   public FaultPlan(long seed, List<Timed> faults) {
     this(seed, faults, List.of());
   }
 
-  /** Whether it has no faults. */
   public boolean isEmpty() {
     return faults.isEmpty() && versioned.isEmpty();
   }

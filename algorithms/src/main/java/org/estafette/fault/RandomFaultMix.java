@@ -52,7 +52,6 @@ public record RandomFaultMix(
     }
   }
 
-  /** Generates the plan for a seed. */
   public FaultPlan plan(long seed) {
     long key = CounterRandom.key(seed, 0xFA17);
     List<FaultPlan.Timed> faults = new ArrayList<>();

@@ -10,12 +10,10 @@ import java.util.List;
 public final class VersionTriggers {
   private final List<FaultPlan.AtVersion> waiting;
 
-  /** The triggers of a plan. */
   public VersionTriggers(FaultPlan plan) {
     this.waiting = new ArrayList<>(plan.versioned());
   }
 
-  /** Adds a trigger. */
   public void add(FaultPlan.AtVersion trigger) {
     waiting.add(trigger);
   }

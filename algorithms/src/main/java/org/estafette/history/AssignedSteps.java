@@ -22,7 +22,6 @@ public final class AssignedSteps {
     this.shared = shared;
   }
 
-  /** Records a worker's next round. */
   public void add(Decision.Assigned assigned) {
     latest.put(assigned.worker(), assigned.assignment());
   }

@@ -16,7 +16,6 @@ public class Findings {
   private final Map<Guarantee, Integer> found = new EnumMap<>(Guarantee.class);
   private final Map<Guarantee, Long> checked = new EnumMap<>(Guarantee.class);
 
-  /** Notes a violation. */
   public final void report(Guarantee guarantee, double at, String detail) {
     if (found.merge(guarantee, 1, Integer::sum) <= MOST_VIOLATIONS) {
       violations.add(new Violation(guarantee, at, detail));
@@ -38,7 +37,6 @@ public class Findings {
     return List.copyOf(violations);
   }
 
-  /** The number of checks of each guarantee. */
   public final Map<Guarantee, Long> checked() {
     return new EnumMap<>(checked);
   }

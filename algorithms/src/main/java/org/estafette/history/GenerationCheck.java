@@ -78,7 +78,9 @@ final class GenerationCheck {
     return !worker(who).to.isEmpty() && worker(who).to.lastKey() < members.lastKey();
   }
 
-  /** The same for the worker that had this slot in that generation. */
+  /**
+   * Whether the run had a graph after the last one of the worker in that slot and generation.
+   */
   boolean wasOutlived(int slot, long generation) {
     return members.getOrDefault(generation, Map.of()).get(slot) instanceof WorkerIncarnation who
         && wasOutlived(who);

@@ -139,7 +139,6 @@ public final class History implements HistoryListener {
     return names;
   }
 
-  /** What happened, in order. */
   public List<HistoryEvent> events() {
     return List.copyOf(events);
   }

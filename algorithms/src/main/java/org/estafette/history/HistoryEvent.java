@@ -19,7 +19,6 @@ public sealed interface HistoryEvent
         HistoryEvent.Serving,
         HistoryEvent.ServerGone,
         PeerEvent {
-  /** The time of the event. */
   double at();
 
   /**
@@ -71,7 +70,6 @@ public sealed interface HistoryEvent
    */
   record Withdrawn(double at, int slot, int incarnation, long first, long last)
       implements HistoryEvent {
-    /** The event for a server's decision. */
     public static Withdrawn of(double at, Decision.Withdrawn steps) {
       return new Withdrawn(
           at, steps.worker().slot(), steps.incarnation(), steps.first(), steps.last());

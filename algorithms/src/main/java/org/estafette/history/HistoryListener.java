@@ -15,16 +15,12 @@ import org.estafette.memory.FlatVector;
  * seconds since the run began.
  */
 public interface HistoryListener {
-  /** Ignores everything. */
   HistoryListener NONE = new HistoryListener() {};
 
-  /** A participant sends an update. */
   default void sent(double at, PeerId to, Update update) {}
 
-  /** The network duplicates an update. */
   default void duplicated(double at, PeerId to, Update update) {}
 
-  /** An update will not arrive. */
   default void lost(double at, PeerId to, Update update, String why) {}
 
   /** An update reaches a participant's mailbox. */
@@ -36,7 +32,6 @@ public interface HistoryListener {
   /** A neighbour's update was averaged or superseded. */
   default void ended(double at, PeerId by, Header update, Ending ending) {}
 
-  /** A participant has made a decision. */
   default void decided(double at, PeerId who, Decision decision) {}
 
   /** A participant is about to handle an event. */

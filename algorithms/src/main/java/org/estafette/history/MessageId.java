@@ -5,7 +5,6 @@ import org.estafette.algorithm.PeerId;
 
 /** Identifies a message between workers by sender, sequence number and recipient. */
 public record MessageId(PushId name, int to) {
-  /** The message with that header for that worker. */
   public static MessageId of(Header h, PeerId to) {
     return new MessageId(PushId.of(h), to.slot());
   }

@@ -26,7 +26,9 @@ public final class PeerRecorder implements HistoryListener {
   public interface Sink {
     void add(PeerEvent event);
 
-    /** The same with the message's vector, which is only valid during the call. */
+    /**
+     * Takes an event with the message's vector, which is only valid during the call.
+     */
     default void add(PeerEvent.Sent event, Lease values) {
       add(event);
     }

@@ -4,7 +4,6 @@ import org.estafette.algorithm.Header;
 
 /** Identifies a push across retransmissions. */
 public record PushId(long run, int slot, int incarnation, long sequence) {
-  /** The identifier in a header. */
   public static PushId of(Header h) {
     return new PushId(h.run(), h.sender().slot(), h.incarnation(), h.sequence());
   }

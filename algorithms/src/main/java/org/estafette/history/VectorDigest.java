@@ -39,7 +39,6 @@ public final class VectorDigest {
         values.vector(), values instanceof PrefixLease prefix ? prefix.elements() : Long.MAX_VALUE);
   }
 
-  /** Hashes a vector. */
   public static long of(ReadableVector v) {
     return of(v, v.length());
   }

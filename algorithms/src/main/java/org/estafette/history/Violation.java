@@ -3,7 +3,6 @@ package org.estafette.history;
 /**
  * A violation of a guarantee.
  *
- * @param guarantee the violated guarantee
  * @param at when; NaN if it concerns the whole run
  * @param detail what was seen, and what was expected
  */

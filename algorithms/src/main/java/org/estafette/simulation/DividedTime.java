@@ -12,7 +12,6 @@ public interface DividedTime extends StepTime {
    */
   record End(double at, double seconds) {}
 
-  /** The number of parts. */
   int parts();
 
   /**

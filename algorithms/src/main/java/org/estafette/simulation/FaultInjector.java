@@ -37,7 +37,6 @@ final class FaultInjector {
     schedule(plan.faults());
   }
 
-  /** Adds to the plan. */
   void add(FaultPlan more) {
     schedule(more.faults());
     more.versioned().forEach(triggers::add);
@@ -56,7 +55,6 @@ final class FaultInjector {
     }
   }
 
-  /** Injects a fault now. */
   void inject(Fault fault) {
     double now = simulator.now;
     Targets targets = targets();
@@ -178,7 +176,6 @@ final class FaultInjector {
     }
   }
 
-  /** Reports all faults as ended. */
   void endAll() {
     endExpired(simulator.now);
     for (ActiveFaults.Expired over : simulator.activeFaults.takeExpired(Double.POSITIVE_INFINITY)) {

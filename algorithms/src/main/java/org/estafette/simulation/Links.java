@@ -6,7 +6,6 @@ public interface Links {
   /** The link from one worker to another. */
   Link between(int from, int to);
 
-  /** All links are the same. */
   static Links uniform(Link link) {
     return (from, to) -> link;
   }

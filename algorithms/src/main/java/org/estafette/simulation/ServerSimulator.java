@@ -225,7 +225,6 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     }
   }
 
-  /** The current server. */
   public Server server() {
     return server;
   }
@@ -329,7 +328,6 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     }
   }
 
-  /** Releases all leases. */
   @Override
   public void close() {
     super.close();

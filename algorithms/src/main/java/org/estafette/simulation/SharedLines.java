@@ -216,7 +216,6 @@ final class SharedLines {
     }
   }
 
-  /** Breaks off all transfers. */
   void clear(String why) {
     List.copyOf(streams.values()).forEach(stream -> breakOff(stream, why));
     shared = false;

@@ -117,12 +117,10 @@ final class SimulatedNetwork {
     simulator.schedule(at, to, incarnation, new ScheduledEvent.Arrival(message));
   }
 
-  /** Bytes of all pushes sent so far. */
   long pushBytes() {
     return pushBytes;
   }
 
-  /** Bytes of all answers sent so far. */
   long answerBytes() {
     return answerBytes;
   }

@@ -13,6 +13,5 @@ public interface SimulationListener {
   /** That worker has taken the steps of a round. */
   default void trained(double at, PeerId who, TrainedRound round) {}
 
-  /** A worker has died. */
   default void died(double at, PeerId who) {}
 }

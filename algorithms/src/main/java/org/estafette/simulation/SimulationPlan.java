@@ -32,7 +32,6 @@ public record SimulationPlan(
     ProcessorTime processors) {
   /** What a machine can send and receive, in bytes per second. */
   public record Line(double upload, double download) {
-    /** It holds nothing up. */
     public static final Line UNLIMITED =
         new Line(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 
@@ -73,7 +72,9 @@ public record SimulationPlan(
       return speed(slot, workers.size() - (firstBeside ? 1 : 0));
     }
 
-    /** The same if no other worker uses it. */
+    /**
+     * Like {@link #toServerAndBack}, if no other worker uses the coordinator's line.
+     */
     public double alone(int slot) {
       return speed(slot, 1);
     }
@@ -101,15 +102,9 @@ public record SimulationPlan(
    * A worker that joins a run in progress.
    *
    * @param at virtual second
-   * @param slot its slot
    */
   public record Join(double at, int slot) {}
 
-  /**
-   * Copies the lists and checks the numbers.
-   *
-   * @throws IllegalArgumentException if one is out of its range
-   */
   public SimulationPlan {
     deaths = List.copyOf(deaths);
     joins = List.copyOf(joins);
@@ -161,7 +156,6 @@ public record SimulationPlan(
         ProcessorTime.FREE);
   }
 
-  /** A copy with these losses. */
   public SimulationPlan losing(MessageLoss value) {
     return new SimulationPlan(
         workers, links, value, detection, deaths, joins, faults, lines, processors);
@@ -173,13 +167,11 @@ public record SimulationPlan(
         workers, links, losses, seconds, value, joins, faults, lines, processors);
   }
 
-  /** A copy with these joins. */
   public SimulationPlan joining(List<Join> value) {
     return new SimulationPlan(
         workers, links, losses, detection, deaths, value, faults, lines, processors);
   }
 
-  /** A copy with these faults. */
   public SimulationPlan faulty(FaultPlan value) {
     return new SimulationPlan(
         workers, links, losses, detection, deaths, joins, value, lines, processors);

@@ -9,16 +9,13 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a simulation between two events. Resuming from it gives the same bits as an
- * uninterrupted run.
+ * A snapshot of a simulation between two events. Resuming from it gives the same bits as an uninterrupted run.
  *
  * @param now virtual seconds
  * @param sequence events scheduled so far
  * @param handled events handled so far
  * @param busyUntil when the server is free again
- * @param server the server
  * @param schedule the rest of the server; null if none was saved
- * @param workers the workers
  * @param pending what will happen, in order
  */
 public record SimulationState(
@@ -31,7 +28,6 @@ public record SimulationState(
     List<WorkerSnapshot> workers,
     List<ScheduledEvent> pending) {
 
-  /** This state with another server. */
   public SimulationState withServer(ServerState other) {
     return new SimulationState(
         now, sequence, handled, busyUntil, other, schedule, workers, pending);
@@ -41,7 +37,6 @@ public record SimulationState(
    * One worker.
    *
    * @param incarnation how often it has been started
-   * @param live whether it is up
    * @param participant its algorithm's state
    * @param loaded the parameters that it holds; null before the first
    * @param trainer its inner optimizer

@@ -372,12 +372,10 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     return now;
   }
 
-  /** Events handled so far. */
   public final long handled() {
     return handled;
   }
 
-  /** Whether the worker in that slot is live. */
   public final boolean live(int slot) {
     return nodes.get(slot).live;
   }
@@ -397,7 +395,6 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     injector.endAll();
   }
 
-  /** Releases all leases. */
   @Override
   public void close() {
     for (ScheduledEvent p : queue) {

@@ -27,7 +27,6 @@ public interface StepTime {
     };
   }
 
-  /** Every step takes the same time. */
   static StepTime constant(double secondsPerStep) {
     if (!(secondsPerStep > 0)) {
       throw new IllegalArgumentException("secondsPerStep=" + secondsPerStep + " (expected > 0)");

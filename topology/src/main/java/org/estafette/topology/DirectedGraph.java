@@ -75,12 +75,10 @@ public final class DirectedGraph {
     return rows;
   }
 
-  /** Number of nodes. */
   public int size() {
     return targets.length;
   }
 
-  /** Number of outgoing arcs. */
   public int outDegree(int node) {
     return targets[node].length;
   }

@@ -8,11 +8,6 @@ package org.estafette.topology;
  * @param b relays the odd ones
  */
 public record DoubleTrees(Graph a, Graph b) {
-  /**
-   * Checks the trees.
-   *
-   * @throws IllegalArgumentException if one is not a tree, or they differ in size
-   */
   public DoubleTrees {
     if (a.size() != b.size() || !a.isTree() || !b.isTree()) {
       throw new IllegalArgumentException(

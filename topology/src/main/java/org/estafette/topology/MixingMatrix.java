@@ -83,7 +83,6 @@ public final class MixingMatrix {
     return new MixingMatrix(n, w);
   }
 
-  /** Number of nodes. */
   public int size() {
     return size;
   }

@@ -168,7 +168,6 @@ public final class RelayTree {
     return generation;
   }
 
-  /** Number of live nodes. */
   public int size() {
     return nodes.length;
   }
@@ -178,12 +177,10 @@ public final class RelayTree {
     return nodes.clone();
   }
 
-  /** Whether a node is in this tree. */
   public boolean contains(int node) {
     return Arrays.binarySearch(nodes, node) >= 0;
   }
 
-  /** The node without a parent. */
   public int root() {
     for (int i = 0; i < nodes.length; i++) {
       if (parents[i] == NONE) {

@@ -8,11 +8,6 @@ package org.estafette.topology;
  * @param n number of nodes, a power of two
  */
 public record TimeVaryingExponential(int n) {
-  /**
-   * Checks the size.
-   *
-   * @throws IllegalArgumentException if n is not a power of two
-   */
   public TimeVaryingExponential {
     if (n < 2 || Integer.bitCount(n) != 1) {
       throw new IllegalArgumentException(

@@ -15,7 +15,6 @@ import java.util.List;
  */
 public record TopologyOptions(
     long seed, int degree, double probability, int rows, int root, List<Edge> edges) {
-  /** Copies the edges. */
   public TopologyOptions {
     edges = List.copyOf(edges);
   }

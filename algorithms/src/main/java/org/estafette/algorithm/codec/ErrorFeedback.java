@@ -71,7 +71,6 @@ final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
     return Math.max(Math.max(codec.maxBytes(), whole.maxBytes()), flushBytes);
   }
 
-  /** Switches to another codec and keeps the error. */
   ErrorFeedback with(PushCodec other) {
     codec = other;
     return this;
@@ -99,7 +98,6 @@ final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
         : fragment;
   }
 
-  /** The codec that writes the next push. */
   private PushCodec next() {
     return flushes(round, flushEvery)
         ? flushCodec

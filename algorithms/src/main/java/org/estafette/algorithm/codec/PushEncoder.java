@@ -141,7 +141,6 @@ public final class PushEncoder implements PushPreparation {
     return new PushEncoder(provider, FragmentsProvider.codec(request, level), request);
   }
 
-  /** Whether both encode in the same way. */
   public boolean isLike(PushEncoder other) {
     return encoding.equals(other.encoding) && Objects.equals(fragments(), other.fragments());
   }
@@ -185,7 +184,6 @@ public final class PushEncoder implements PushPreparation {
     }
   }
 
-  /** Elements per vector. */
   public long length() {
     return layout.length();
   }
@@ -195,7 +193,6 @@ public final class PushEncoder implements PushPreparation {
     return readsAnswers;
   }
 
-  /** The encoding that receivers must support. */
   public Encoding encoding() {
     return encoding;
   }

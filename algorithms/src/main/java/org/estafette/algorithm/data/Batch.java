@@ -41,7 +41,6 @@ public sealed interface Batch {
     /** The input belongs to no example. Padding lasts to the end of its sequence. */
     public static final int PADDING = -3;
 
-    /** An empty batch of that shape. */
     public static Tokens of(int size, int length) {
       return new Tokens(size, length, new int[size * length], new int[size * length]);
     }
@@ -79,7 +78,6 @@ public sealed interface Batch {
    * @param labels B classes
    */
   record Rows(int size, int width, float[] features, int[] labels) implements Batch {
-    /** An empty batch of that shape. */
     public static Rows of(int size, int width) {
       return new Rows(size, width, new float[size * width], new int[size]);
     }

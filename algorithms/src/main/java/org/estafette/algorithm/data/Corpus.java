@@ -8,12 +8,10 @@ import java.util.List;
  * @param documents the texts; empty ones are allowed and contribute no tokens
  */
 public record Corpus(List<Document> documents) {
-  /** Copies the list, not the texts. */
   public Corpus {
     documents = List.copyOf(documents);
   }
 
-  /** Bytes of all documents. */
   public long size() {
     return documents.stream().mapToLong(Document::size).sum();
   }

@@ -90,7 +90,6 @@ public record Curriculum(
         reversed, v.get(SCORE), v.get(PACING), v.get(SPAN), v.get(START), v.get(FULL_AT));
   }
 
-  /** Provides {@code curriculum}. */
   @AutoService(DataOrderProvider.class)
   public static final class Provider implements DataOrderProvider {
     @Override
@@ -111,7 +110,6 @@ public record Curriculum(
     }
   }
 
-  /** Provides {@code anti-curriculum}. */
   @AutoService(DataOrderProvider.class)
   public static final class ReversedProvider implements DataOrderProvider {
     @Override

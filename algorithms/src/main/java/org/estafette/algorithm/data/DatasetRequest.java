@@ -38,7 +38,6 @@ public record DatasetRequest(
     boolean measuring,
     String folder,
     Batching batching) {
-  /** Copies the options. */
   public DatasetRequest {
     options = Map.copyOf(options);
   }

@@ -19,7 +19,6 @@ public record Document(String source, String name, byte[] bytes, long key) {
         source, name, bytes, CounterRandom.key(CounterRandom.key(source), CounterRandom.key(name)));
   }
 
-  /** Size in bytes, which are also its tokens. */
   public int size() {
     return bytes.length;
   }

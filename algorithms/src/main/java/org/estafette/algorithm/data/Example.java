@@ -23,7 +23,6 @@ public final class Example {
     this(tokens, counted, null);
   }
 
-  /** The same with an origin. */
   public Example(int[] tokens, BitSet counted, @Nullable Origin origin) {
     this.origin = origin;
     this.tokens = tokens;
@@ -37,12 +36,10 @@ public final class Example {
     return origin;
   }
 
-  /** Number of tokens. */
   public int length() {
     return tokens.length;
   }
 
-  /** The token at a position. */
   public int token(int position) {
     return tokens[position];
   }
@@ -52,12 +49,10 @@ public final class Example {
     return Arrays.copyOfRange(tokens, from, to);
   }
 
-  /** Whether the token at a position counts in the loss. */
   public boolean counts(int position) {
     return counted.get(position);
   }
 
-  /** Number of tokens that count in the loss. */
   public int counted() {
     return counted.cardinality();
   }

@@ -163,7 +163,6 @@ public final class ExampleDataset
     return bytes == 0 ? 1 : (double) bytes / tokens;
   }
 
-  /** The examples that it packs. */
   public Examples examples() {
     return examples;
   }
@@ -183,7 +182,6 @@ public final class ExampleDataset
     return examples.trace().trainingDigest();
   }
 
-  /** The tokens of the longest example. */
   public int longest() {
     return longest;
   }
@@ -292,7 +290,6 @@ public final class ExampleDataset
     return Math.max(1, Math.ceilDiv(validationSamples(), batchSize));
   }
 
-  /** The sequences that the held-out examples fill. */
   @Override
   public long validationSamples() {
     return (long) validation.count() * sides;

@@ -17,7 +17,6 @@ public record Examples(
   /** What {@link TracedData} tells. */
   public record Trace(List<CorpusPiece> pieces, String contentDigest, String trainingDigest) {}
 
-  /** Copies the lists. */
   public Examples {
     training = List.copyOf(training);
     validation = List.copyOf(validation);

@@ -32,9 +32,6 @@ public record LogisticTask(
     int validationRows,
     long dataSeed) {
 
-  /**
-   * @throws IllegalArgumentException if a number is out of its range
-   */
   public LogisticTask {
     if (width < 1 || groups < 1 || rows < groups || validationRows < 1) {
       throw new IllegalArgumentException(
@@ -99,7 +96,6 @@ public record LogisticTask(
     return table;
   }
 
-  /** {@code data.kind = "logistic"}. */
   @AutoService(DatasetProvider.class)
   public static final class Provider implements RowProvider {
     private static final Option<Integer> WIDTH =

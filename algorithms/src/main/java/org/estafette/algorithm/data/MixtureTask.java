@@ -142,7 +142,6 @@ public record MixtureTask(
     }
   }
 
-  /** {@code data.kind = "mixture"}. */
   @AutoService(DatasetProvider.class)
   public static final class Provider implements RowProvider {
     private static final Option<String> MIXTURE =

@@ -14,7 +14,6 @@ public final class OrderedBatches implements CountedEpochs {
   private final int sampleTokens;
   private final DataOrder.Arrangement[] arrangements;
 
-  /** Arranges the samples of every shard. */
   public OrderedBatches(IndexedDataset data, DataOrder order, long seed) {
     this.data = data;
     this.sampleTokens = data.newBatch(1).tokens();

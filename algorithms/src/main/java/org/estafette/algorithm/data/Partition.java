@@ -24,7 +24,6 @@ public interface Partition {
    */
   @SuppressWarnings("ArrayRecordComponent") // One entry per row of a dataset; never compared.
   record Items(long[] weights, int[] sources, int sourceCount, int[] order) {
-    /** The number of items. */
     public int count() {
       return weights.length;
     }

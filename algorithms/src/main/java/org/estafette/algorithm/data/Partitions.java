@@ -15,7 +15,6 @@ public final class Partitions {
 
   private Partitions() {}
 
-  /** Provides {@code iid}. */
   @AutoService(PartitionProvider.class)
   public static final class IidProvider implements PartitionProvider {
     @Override
@@ -29,7 +28,6 @@ public final class Partitions {
     }
   }
 
-  /** Provides {@code by-source}. */
   @AutoService(PartitionProvider.class)
   public static final class BySourceProvider implements PartitionProvider {
     @Override
@@ -43,7 +41,6 @@ public final class Partitions {
     }
   }
 
-  /** Provides {@code dirichlet}. */
   @AutoService(PartitionProvider.class)
   public static final class DirichletProvider implements PartitionProvider {
     @Override
@@ -57,7 +54,6 @@ public final class Partitions {
     }
   }
 
-  /** Provides {@code balanced-dirichlet}. */
   @AutoService(PartitionProvider.class)
   public static final class BalancedDirichletProvider implements PartitionProvider {
     @Override

@@ -49,7 +49,6 @@ final class ProcessData implements Dataset {
     return "read by the processes that train";
   }
 
-  /** {@code data.kind = "process"}. */
   @AutoService(DatasetProvider.class)
   public static final class Provider implements DatasetProvider {
     @Override

@@ -3,7 +3,6 @@ package org.estafette.algorithm.data;
 /** Receives progress updates, on the reading thread. */
 @FunctionalInterface
 public interface ReadProgress {
-  /** Ignores all updates. */
   ReadProgress NONE = (bytes, expected, documents) -> {};
 
   /**

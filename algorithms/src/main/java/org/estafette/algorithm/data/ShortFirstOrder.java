@@ -30,7 +30,6 @@ public record ShortFirstOrder() implements DataOrder {
     return true;
   }
 
-  /** Provides {@code short-first}. */
   @AutoService(DataOrderProvider.class)
   public static final class Provider implements DataOrderProvider {
     @Override

@@ -14,7 +14,6 @@ public record ShuffledOrder() implements DataOrder {
     return (epoch, position) -> Permutations.at(CounterRandom.key(seed, epoch), count, position);
   }
 
-  /** Provides {@code shuffled}. */
   @AutoService(DataOrderProvider.class)
   public static final class Provider implements DataOrderProvider {
     @Override

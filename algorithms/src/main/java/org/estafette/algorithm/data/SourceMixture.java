@@ -81,7 +81,6 @@ public final class SourceMixture {
     return counted ? start.sources().get(source).counted() : start.sources().get(source);
   }
 
-  /** The position that it was made with. */
   public StreamPosition start() {
     return start;
   }

@@ -11,7 +11,6 @@ public record StoredOrder() implements DataOrder {
     return (epoch, position) -> position;
   }
 
-  /** Provides {@code stored}. */
   @AutoService(DataOrderProvider.class)
   public static final class Provider implements DataOrderProvider {
     @Override

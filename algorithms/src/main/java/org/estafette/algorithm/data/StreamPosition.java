@@ -15,7 +15,6 @@ import java.util.stream.Stream;
  *     beginning of a run
  */
 public record StreamPosition(long sample, List<Source> sources) {
-  /** Nothing has been used. */
   public static final StreamPosition START = new StreamPosition(0, List.of());
 
   /** The numbers from {@code from} to just before {@code to}. */

@@ -53,12 +53,10 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
         new Interleaving(Arrays.stream(validated).mapToLong(mixture::weight).toArray());
   }
 
-  /** Which window each of its samples stands for. */
   public SourceMixture mixture() {
     return mixture;
   }
 
-  /** Where its tokens come from. */
   public CorpusBlocks corpus() {
     return corpus;
   }

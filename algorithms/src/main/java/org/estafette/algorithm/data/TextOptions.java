@@ -20,9 +20,6 @@ public record TextOptions(
   /** The default fraction held out for validation. */
   public static final double DEFAULT_VALIDATION_FRACTION = 0.1;
 
-  /**
-   * @throws IllegalArgumentException if a number is out of its range
-   */
   public TextOptions {
     if (sequenceLength < 1) {
       throw new IllegalArgumentException("sequenceLength=" + sequenceLength + " (expected >= 1)");

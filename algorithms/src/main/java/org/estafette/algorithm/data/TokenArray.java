@@ -55,7 +55,6 @@ public final class TokenArray {
     return new TokenArray(List.of(new Part(memory, type)));
   }
 
-  /** A view of several arrays, one after another. */
   public static TokenArray concat(List<TokenArray> arrays) {
     return new TokenArray(arrays.stream().flatMap(array -> Arrays.stream(array.parts)).toList());
   }
@@ -65,7 +64,6 @@ public final class TokenArray {
     return vocabulary <= 1 << 8 ? 1 : vocabulary <= 1 << 16 ? 2 : 4;
   }
 
-  /** Number of tokens. */
   public long length() {
     return starts[parts.length];
   }

@@ -26,7 +26,6 @@ public record TokenCorpus(
     long validationBytes,
     List<CorpusPiece> pieces,
     String digest) {
-  /** Copies the names. */
   public TokenCorpus {
     sources = List.copyOf(sources);
     pieces = List.copyOf(pieces);

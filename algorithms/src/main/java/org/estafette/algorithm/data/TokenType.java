@@ -17,21 +17,16 @@ public record TokenType(int width, boolean signed, ByteOrder order) {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /**
-   * @throws IllegalArgumentException if there is no such width
-   */
   public TokenType {
     if (width != 1 && width != 2 && width != 4 && width != 8) {
       throw new IllegalArgumentException("width=" + width + " (expected 1, 2, 4 or 8)");
     }
   }
 
-  /** The unsigned little-endian type of this width. */
   public static TokenType unsigned(int width) {
     return new TokenType(width, false, ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** The signed little-endian type of this width. */
   public static TokenType signed(int width) {
     return new TokenType(width, true, ByteOrder.LITTLE_ENDIAN);
   }

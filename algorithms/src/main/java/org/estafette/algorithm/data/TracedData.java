@@ -13,7 +13,9 @@ public interface TracedData {
    */
   String contentDigest();
 
-  /** The same of what is trained on alone. */
+  /**
+   * A checksum like {@link #contentDigest} of the training data alone.
+   */
   default String trainingDigest() {
     return "";
   }

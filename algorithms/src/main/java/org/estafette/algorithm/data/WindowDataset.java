@@ -31,24 +31,18 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
     this(other.length, other.seed);
   }
 
-  /** Tokens of a sequence, T. */
   public final int sequenceLength() {
     return length;
   }
 
-  /** Tokens kept for validation. */
   public abstract long validationTokens();
 
-  /** Copies tokens of a shard into an array. */
   abstract void readTraining(int shard, long from, int count, int[] into, int at);
 
-  /** Copies tokens of the validation text into an array. */
   abstract void readValidation(long from, int count, int[] into, int at);
 
-  /** Copies a window of a shard into a row. */
   abstract void copyTraining(int shard, long start, Batch.Tokens into, int row);
 
-  /** Copies a window of the validation text into a row. */
   abstract void copyValidation(long start, Batch.Tokens into, int row);
 
   @Override

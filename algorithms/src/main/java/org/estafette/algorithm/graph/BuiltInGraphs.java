@@ -63,7 +63,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code chain}. */
   @AutoService(GraphProvider.class)
   public static final class ChainProvider extends Named {
     public ChainProvider() {
@@ -71,7 +70,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code ring}. */
   @AutoService(GraphProvider.class)
   public static final class RingProvider extends Named {
     public RingProvider() {
@@ -79,7 +77,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code star}. */
   @AutoService(GraphProvider.class)
   public static final class StarProvider extends Named {
     public StarProvider() {
@@ -87,7 +84,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code complete}. */
   @AutoService(GraphProvider.class)
   public static final class CompleteProvider extends Named {
     public CompleteProvider() {
@@ -95,7 +91,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code binary-tree}. */
   @AutoService(GraphProvider.class)
   public static final class BinaryTreeProvider extends Named {
     public BinaryTreeProvider() {
@@ -103,7 +98,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code reversed-binary-tree}. */
   @AutoService(GraphProvider.class)
   public static final class ReversedBinaryTreeProvider extends Named {
     public ReversedBinaryTreeProvider() {
@@ -111,7 +105,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code three-tree}. */
   @AutoService(GraphProvider.class)
   public static final class ThreeTreeProvider extends Named {
     public ThreeTreeProvider() {
@@ -119,7 +112,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code torus}. */
   @AutoService(GraphProvider.class)
   public static final class TorusProvider extends Named {
     public TorusProvider() {
@@ -127,7 +119,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code twisted-torus}. */
   @AutoService(GraphProvider.class)
   public static final class TwistedTorusProvider extends Named {
     public TwistedTorusProvider() {
@@ -135,7 +126,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code hypercube}. */
   @AutoService(GraphProvider.class)
   public static final class HypercubeProvider extends Named {
     public HypercubeProvider() {
@@ -143,7 +133,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code two-cliques}. */
   @AutoService(GraphProvider.class)
   public static final class TwoCliquesProvider extends Named {
     public TwoCliquesProvider() {
@@ -151,7 +140,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code exponential}. */
   @AutoService(GraphProvider.class)
   public static final class ExponentialProvider extends Named {
     public ExponentialProvider() {
@@ -159,7 +147,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code elastic}. */
   @AutoService(GraphProvider.class)
   public static final class ElasticProvider extends Named {
     public ElasticProvider() {
@@ -167,7 +154,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code social}. */
   @AutoService(GraphProvider.class)
   public static final class SocialProvider extends Named {
     public SocialProvider() {
@@ -175,7 +161,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code social-tree}. */
   @AutoService(GraphProvider.class)
   public static final class SocialTreeProvider extends Named {
     public SocialTreeProvider() {
@@ -183,7 +168,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code random-regular}. */
   @AutoService(GraphProvider.class)
   public static final class RandomRegularProvider extends Named {
     public RandomRegularProvider() {
@@ -191,7 +175,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code erdos-renyi}. */
   @AutoService(GraphProvider.class)
   public static final class ErdosRenyiProvider extends Named {
     public ErdosRenyiProvider() {
@@ -199,7 +182,6 @@ public final class BuiltInGraphs {
     }
   }
 
-  /** Provides {@code edges}. */
   @AutoService(GraphProvider.class)
   public static final class EdgesProvider extends Named {
     public EdgesProvider() {

@@ -40,7 +40,6 @@ public record Clipping(double median, double norm) {
     }
   }
 
-  /** The limits that a configuration sets. */
   public static Clipping read(OptionReader values) {
     return new Clipping(
         values.get(MEDIAN).orElse(Double.POSITIVE_INFINITY),

@@ -105,7 +105,6 @@ public record GuardPlan(
     }
   }
 
-  /** The plan that a configuration describes, with its {@link Clipping}. */
   public static GuardPlan read(OptionReader values) {
     int window = values.get(WINDOW);
     int within = values.get(WITHIN);
@@ -141,7 +140,6 @@ public record GuardPlan(
         normFactor, window, warmup, clip, refusals, within, probation, false, rewards);
   }
 
-  /** This plan for a run that learns from rewards. */
   public GuardPlan withRewards(Rewards honest) {
     return new GuardPlan(
         normFactor, window, warmup, clip, refusals, within, probation, outliers, honest);

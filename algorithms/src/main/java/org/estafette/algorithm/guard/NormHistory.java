@@ -287,7 +287,6 @@ public final class NormHistory {
     byWorker.clear();
   }
 
-  /** The norms, oldest first. */
   List<GuardState.Norm> norms() {
     return window.stream().map(p -> new GuardState.Norm(p.norm(), p.steps())).toList();
   }

@@ -223,7 +223,6 @@ public final class OpposingPushes {
     workers.values().stream().filter(w -> !w.outvoted).forEach(Worker::restart);
   }
 
-  /** Whether the worker's latest finding has marked it. */
   public boolean isMarked(int slot) {
     Worker worker = workers.get(slot);
     return worker != null && worker.marked;

@@ -208,13 +208,11 @@ public final class Outliers {
     }
   }
 
-  /** Whether the worker's latest finding has marked it. */
   public boolean isMarked(int slot) {
     Worker worker = find(slot);
     return worker != null && worker.marked();
   }
 
-  /** The marks, by slot. */
   List<GuardState.Outlier> state() {
     List<GuardState.Outlier> marks = new ArrayList<>();
     for (int slot = 0; slot < workers.length; slot++) {

@@ -6,7 +6,6 @@ import org.estafette.algorithm.method.MethodInfo;
 /** {@code loss.kind = "cross-entropy"}: the loss that models compute themselves. */
 @AutoService(LossProvider.class)
 public final class CrossEntropy implements LossProvider {
-  /** Its name in the configuration. */
   public static final String NAME = "cross-entropy";
 
   @Override

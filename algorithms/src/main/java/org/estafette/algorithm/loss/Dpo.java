@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * a multiple of the difference of the two, so no forward pass is needed to find that multiple.
  */
 public final class Dpo extends LossModel {
-  /** Its name in the configuration. */
   public static final String NAME = "dpo";
 
   private final Device device;
@@ -137,7 +136,6 @@ public final class Dpo extends LossModel {
     return new Score(loss / Math.max(1, pairs), ahead / Math.max(1, pairs));
   }
 
-  /** The pairs of the batch. */
   @Override
   public int terms(Batch batch) {
     return pairs(batch);
@@ -212,7 +210,6 @@ public final class Dpo extends LossModel {
     return Math.max(-x, 0) + Math.log1p(Math.exp(-Math.abs(x)));
   }
 
-  /** {@code loss.kind = "dpo"}. */
   @AutoService(LossProvider.class)
   public static final class Provider implements LossProvider {
     public static final Option<Double> BETA =

@@ -20,7 +20,6 @@ import org.apiguardian.api.API;
 @API(status = API.Status.STABLE)
 public record MethodInfo(
     String name, String summary, Set<StrategyKind> strategies, List<Option<?>> options) {
-  /** Copies the collections. */
   public MethodInfo {
     strategies = Set.copyOf(strategies);
     options = List.copyOf(options);

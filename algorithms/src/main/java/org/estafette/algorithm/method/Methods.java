@@ -61,17 +61,14 @@ public final class Methods<P extends MethodProvider> {
     return methods;
   }
 
-  /** All methods, sorted by name. */
   public List<P> all() {
     return List.copyOf(byName.values());
   }
 
-  /** All names, sorted. */
   public List<String> names() {
     return List.copyOf(byName.keySet());
   }
 
-  /** The method with that name; empty if there is none. */
   public Optional<P> find(String name) {
     return Optional.ofNullable(byName.get(name));
   }

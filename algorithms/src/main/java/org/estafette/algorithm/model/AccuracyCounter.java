@@ -7,7 +7,6 @@ import org.estafette.device.DeviceVector;
 public final class AccuracyCounter {
   private final float[] logits;
 
-  /** A counter for at most {@code rows} rows at a time. */
   public AccuracyCounter(int rows, int classes) {
     this.logits = new float[Math.multiplyExact(rows, classes)];
   }

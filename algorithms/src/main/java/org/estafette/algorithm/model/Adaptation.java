@@ -43,7 +43,6 @@ public record Adaptation(
     }
   }
 
-  /** Copies the maps. */
   public Adaptation {
     adapters = Map.copyOf(adapters);
     rows = Map.copyOf(rows);

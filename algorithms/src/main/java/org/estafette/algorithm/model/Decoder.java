@@ -105,7 +105,6 @@ public abstract class Decoder implements LanguageModel, Generator.Batching {
     return factory.create(weights, largest, allocator);
   }
 
-  /** The architecture. */
   public final DecoderConfig config() {
     return config;
   }

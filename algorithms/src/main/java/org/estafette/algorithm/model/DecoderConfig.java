@@ -6,7 +6,6 @@ import org.estafette.memory.Layout;
 
 /** The configuration common to all decoders. */
 public interface DecoderConfig {
-  /** Vocabulary size. */
   int vocabulary();
 
   /** Embedding width, C. */
@@ -23,7 +22,6 @@ public interface DecoderConfig {
     return Integer.MAX_VALUE;
   }
 
-  /** The tensors. */
   Layout layout();
 
   /** The shape of a block's attention for that many sequences and tokens. */
@@ -34,6 +32,5 @@ public interface DecoderConfig {
     return 1;
   }
 
-  /** Creates the model. */
   LanguageModel create(Device device, TextLimits limits);
 }

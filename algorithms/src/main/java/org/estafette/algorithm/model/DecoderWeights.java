@@ -78,7 +78,6 @@ public final class DecoderWeights {
     layout.tensors().forEach(tensor -> trained.put(tensor.name(), tensor));
   }
 
-  /** The blocks to make layers for. */
   public LayerRange range() {
     return range;
   }
@@ -97,7 +96,6 @@ public final class DecoderWeights {
     return used;
   }
 
-  /** Whether there is a backward pass. */
   public boolean hasGradients() {
     return gradients;
   }

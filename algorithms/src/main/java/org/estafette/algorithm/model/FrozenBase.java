@@ -80,12 +80,10 @@ public final class FrozenBase implements AutoCloseable {
     this.widened = weights;
   }
 
-  /** The tensors. */
   public Layout layout() {
     return weights.layout();
   }
 
-  /** The weights where they are stored. */
   public StoredWeights stored() {
     return weights;
   }
@@ -140,7 +138,6 @@ public final class FrozenBase implements AutoCloseable {
     return widened;
   }
 
-  /** Frees what is on the device; models that use it must be closed first. */
   @Override
   public synchronized void close() {
     closed = true;

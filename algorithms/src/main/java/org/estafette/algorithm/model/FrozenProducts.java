@@ -17,18 +17,15 @@ public interface FrozenProducts {
    * @param inputs of all
    */
   record Matrices(List<String> names, List<Integer> outputs, int inputs) {
-    /** Copies the lists. */
     public Matrices {
       names = List.copyOf(names);
       outputs = List.copyOf(outputs);
     }
 
-    /** A single one. */
     public static Matrices of(String name, int outputs, int inputs) {
       return new Matrices(List.of(name), List.of(outputs), inputs);
     }
 
-    /** The outputs of all together. */
     int allOutputs() {
       return outputs.stream().mapToInt(Integer::intValue).sum();
     }

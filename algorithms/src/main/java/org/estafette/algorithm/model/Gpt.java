@@ -85,7 +85,6 @@ public final class Gpt extends Decoder {
     InitialValues.normal(parameters, layout(), name, deviation, seed);
   }
 
-  /** {@code model.kind = "gpt"}. */
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
     private static final Option<Integer> LAYERS =

@@ -84,7 +84,6 @@ final class GptActivations {
     scratch = allocator.shared("scratch", gradients ? device.attentionScratch(shape) : 0);
   }
 
-  /** One transformer block. */
   static final class Block {
     /** R×C: the input of the block. */
     final DeviceVector in;

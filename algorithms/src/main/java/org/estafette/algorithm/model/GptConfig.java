@@ -25,9 +25,6 @@ public record GptConfig(
   /** Vocabulary of a model over bytes. */
   public static final int BYTES = 256;
 
-  /**
-   * @throws IllegalArgumentException if a size is below 1 or the width cannot be split into heads
-   */
   public GptConfig {
     if (vocabulary < 1 || context < 1 || layers < 1 || heads < 1 || width < 1 || inner < 1) {
       throw new IllegalArgumentException(

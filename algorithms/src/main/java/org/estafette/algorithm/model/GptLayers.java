@@ -20,14 +20,12 @@ final class GptLayers {
 
   final @Nullable Linear output;
 
-  /** The embeddings. */
   record Tables(Embedding tokens, Embedding positions) {
     Tables(DecoderWeights weights, int width) {
       this(weights.embedding("wte.weight", width), weights.embedding("wpe.weight", width));
     }
   }
 
-  /** A layer norm. */
   record Norm(Weight gamma, Weight beta) {
     Norm(DecoderWeights weights, String name) {
       this(weights.vector(name + ".weight"), weights.vector(name + ".bias"));
@@ -48,12 +46,13 @@ final class GptLayers {
     output = last ? weights.output(head, config.vocabulary(), config.width()) : null;
   }
 
-  /** One transformer block. */
   static final class Block {
     /** Whether the backward pass has to go below the attention's first product. */
     final boolean trainsBeforeAttention;
 
-    /** The same for the network's first product. */
+    /**
+     * Whether the backward pass has to go below the feed-forward network's first product.
+     */
     final boolean trainsBeforeNetwork;
 
     /** Whether the backward pass reaches this block. */

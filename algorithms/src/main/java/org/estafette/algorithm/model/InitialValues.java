@@ -32,7 +32,6 @@ public final class InitialValues {
     }
   }
 
-  /** Fills a tensor with numbers uniform in ±bound. */
   public static void uniform(
       Float32Vector parameters, Layout layout, String name, double bound, long seed) {
     TensorSpec spec = layout.get(name);
@@ -43,12 +42,10 @@ public final class InitialValues {
     }
   }
 
-  /** Fills a tensor with one value. */
   public static void constant(Float32Vector parameters, Layout layout, String name, double value) {
     parameters.view(layout.get(name)).fill(value);
   }
 
-  /** Uniform in [0, 1). */
   double nextDouble() {
     state += SplitMix64.GOLDEN;
     return (SplitMix64.mix(state) >>> 11) * 0x1.0p-53;

@@ -100,7 +100,6 @@ public final class KeyValueCache implements AutoCloseable {
     return (s.heads() + (size.page() == CacheCells.PAGE ? 2L * s.keyWidth() : 0)) * size.tokens();
   }
 
-  /** The number of cached tokens. */
   public int tokens() {
     return tokens;
   }
@@ -110,7 +109,6 @@ public final class KeyValueCache implements AutoCloseable {
     return tokens == shortTexts;
   }
 
-  /** Empties the cache. */
   public void clear() {
     tokens = 0;
   }

@@ -5,7 +5,6 @@ import org.estafette.device.DeviceVector;
 
 /** A model that continues texts. */
 public interface LanguageModel extends Model {
-  /** Vocabulary size. */
   int vocabulary();
 
   /** Context length in tokens. */

@@ -6,9 +6,6 @@ package org.estafette.algorithm.model;
  * layer.
  */
 public record LayerRange(int first, int end) {
-  /**
-   * @throws IllegalArgumentException if it has no block
-   */
   public LayerRange {
     if (first < 0 || end <= first) {
       throw new IllegalArgumentException(
@@ -16,7 +13,6 @@ public record LayerRange(int first, int end) {
     }
   }
 
-  /** The number of blocks. */
   public int size() {
     return end - first;
   }

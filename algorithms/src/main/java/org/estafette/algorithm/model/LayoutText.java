@@ -22,7 +22,6 @@ public final class LayoutText {
 
   private LayoutText() {}
 
-  /** Writes the names and shapes. */
   public static String of(Layout layout) {
     String plain = layout.tensors().stream().map(LayoutText::of).collect(Collectors.joining(" "));
     if (plain.length() < LONG) {

@@ -226,7 +226,6 @@ public final class Logistic implements Classifier, InputGradients {
     }
   }
 
-  /** {@code model.kind = "logistic"}. */
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
     @Override

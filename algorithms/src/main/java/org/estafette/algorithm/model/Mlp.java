@@ -343,7 +343,6 @@ public final class Mlp implements Model, Classifier, InputGradients {
     }
   }
 
-  /** {@code model.kind = "mlp"}. */
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
     private static final int SAMPLED_BATCHES = 8;

@@ -99,7 +99,9 @@ public interface Model extends AutoCloseable {
     return Coverage.ALL;
   }
 
-  /** The same for a round on that shard, if shards differ in what they can teach. */
+  /**
+   * The {@link #coverage()} of a round on that shard, if shards differ in what they can teach.
+   */
   default Coverage coverage(int shard) {
     return coverage();
   }

@@ -110,7 +110,6 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
     }
   }
 
-  /** Releases the memory if it was allocated here. */
   @Override
   public void close() {
     closed = true;

@@ -127,7 +127,6 @@ final class Pack {
     attention.upload();
   }
 
-  /** The number of rows. */
   int rows() {
     return rows;
   }
@@ -201,7 +200,9 @@ final class Pack {
     return shape(rows);
   }
 
-  /** The same for any number of rows. */
+  /**
+   * The shape of one sequence of that many rows.
+   */
   PassShape shape(int tokens) {
     PassShape shape = shapes[tokens];
     if (shape == null) {
@@ -211,7 +212,6 @@ final class Pack {
     return shape;
   }
 
-  /** The token of each row. */
   int[] inputs() {
     return inputs;
   }
@@ -221,17 +221,14 @@ final class Pack {
     return positionsOnDevice;
   }
 
-  /** The number of counted targets. */
   int counted() {
     return counted;
   }
 
-  /** The counted targets. */
   int[] targets() {
     return targets;
   }
 
-  /** The row of each counted target. */
   int[] countedRows() {
     return countedRows;
   }

@@ -54,7 +54,6 @@ public final class PassShape {
     return blocks[0].rows();
   }
 
-  /** The attention of a block. */
   public AttentionShape block(int layer) {
     return blocks[layer];
   }

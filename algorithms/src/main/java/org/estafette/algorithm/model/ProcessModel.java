@@ -50,7 +50,6 @@ public final class ProcessModel implements Model {
   @Override
   public void close() {}
 
-  /** {@code model.kind = "process"}. */
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
     private static final Option<String> TENSORS =

@@ -9,9 +9,6 @@ import java.util.Locale;
  * @param b one number per row of A; not copied
  */
 public record QuadraticTerm(float[][] a, float[] b) {
-  /**
-   * @throws IllegalArgumentException if the sizes do not fit
-   */
   public QuadraticTerm {
     if (a.length == 0 || a.length != b.length) {
       throw new IllegalArgumentException(

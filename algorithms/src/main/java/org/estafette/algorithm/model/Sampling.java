@@ -8,9 +8,6 @@ package org.estafette.algorithm.model;
  * @param seed decides the choices
  */
 public record Sampling(double temperature, int topK, long seed) {
-  /**
-   * @throws IllegalArgumentException if a value is negative
-   */
   public Sampling {
     if (!(temperature >= 0) || topK < 0) {
       throw new IllegalArgumentException(
@@ -18,7 +15,6 @@ public record Sampling(double temperature, int topK, long seed) {
     }
   }
 
-  /** Always the likeliest token. */
   public static Sampling greedy() {
     return new Sampling(0, 0, 0);
   }

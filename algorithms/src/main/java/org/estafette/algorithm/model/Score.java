@@ -8,12 +8,10 @@ package org.estafette.algorithm.model;
  *     classify
  */
 public record Score(double loss, double accuracy) {
-  /** The score of a model that does not classify. */
   public static Score of(double loss) {
     return new Score(loss, Double.NaN);
   }
 
-  /** Whether there is an accuracy. */
   public boolean classifies() {
     return !Double.isNaN(accuracy);
   }

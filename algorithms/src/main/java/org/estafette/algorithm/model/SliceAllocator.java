@@ -33,7 +33,6 @@ public final class SliceAllocator {
     return new SliceAllocator(new DeviceVector(0, Long.MAX_VALUE));
   }
 
-  /** The next slice. */
   public DeviceVector next(long elements) {
     DeviceVector piece = all.slice(end, elements);
     end += (elements + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;

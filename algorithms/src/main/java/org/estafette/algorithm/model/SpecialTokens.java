@@ -7,7 +7,6 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 public final class SpecialTokens {
   private SpecialTokens() {}
 
-  /** Writes their ids. */
   public static void put(Map<String, Object> config, Tokenizer tokenizer) {
     int[] beginning = tokenizer.beginning();
     config.put("bos_token_id", beginning.length == 0 ? null : beginning[0]);

@@ -13,9 +13,6 @@ import java.util.Locale;
  * @param gradients whether the model is asked for gradients; if not, it needs no memory for them
  */
 public record TextLimits(int batch, int atOnce, int length, boolean recompute, boolean gradients) {
-  /**
-   * @throws IllegalArgumentException if a number is below 1
-   */
   public TextLimits {
     if (batch < 1 || atOnce < 1 || length < 1) {
       throw new IllegalArgumentException(
@@ -28,7 +25,6 @@ public record TextLimits(int batch, int atOnce, int length, boolean recompute, b
     }
   }
 
-  /** For a model that is trained. */
   public TextLimits(int batch, int atOnce, int length, boolean recompute) {
     this(batch, atOnce, length, recompute, true);
   }

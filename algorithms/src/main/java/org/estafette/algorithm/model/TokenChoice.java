@@ -87,7 +87,9 @@ final class TokenChoice {
     return token;
   }
 
-  /** The same among all tokens but one. It takes that one only if no other has a chance. */
+  /**
+   * Like {@link #token}, but it takes the avoided token only if no other has a chance.
+   */
   int otherThan(int avoided, double uniform) {
     if (certain >= 0) {
       return certain;

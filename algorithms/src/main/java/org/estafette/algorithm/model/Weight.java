@@ -21,7 +21,6 @@ public final class Weight {
     long size();
   }
 
-  /** A tensor among the parameters. */
   record Trained(TensorSpec tensor) implements Source {
     @Override
     public long size() {
@@ -106,7 +105,6 @@ public final class Weight {
     }
   }
 
-  /** The values, one tensor after another. */
   public DeviceVector values() {
     return values;
   }

@@ -18,7 +18,6 @@ final class BootstrapPeers {
   private final SortedSet<PeerId> joining = new TreeSet<>();
   private int next;
 
-  /** Sets the candidates after each change of the graph. */
   void candidates(Neighbourhood around, SortedSet<PeerId> live) {
     Set<PeerId> all = new LinkedHashSet<>(around.from());
     all.addAll(live);

@@ -161,7 +161,6 @@ final class IncomingEdge {
     return position;
   }
 
-  /** Inserts a message in order. */
   void add(Waiting message) {
     int at = waiting.size();
     while (at > 0 && ORDER.compare(message, waiting.get(at - 1)) < 0) {
@@ -175,7 +174,6 @@ final class IncomingEdge {
     offered.remove(message);
   }
 
-  /** Number of different positions queued. */
   int positions() {
     int count = 0;
     for (int i = 0; i < waiting.size(); i++) {

@@ -20,7 +20,6 @@ public interface Peer extends Participant {
   /** Number of finished rounds. */
   long round();
 
-  /** Whether it has done all its rounds. */
   boolean finished();
 
   /**

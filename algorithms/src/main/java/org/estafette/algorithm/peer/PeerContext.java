@@ -51,7 +51,6 @@ final class PeerContext {
   /** Finished exchanges of the current round. */
   int exchange;
 
-  /** Sequence number of the last message. */
   private long sequence;
 
   PeerContext(PeerPlan plan, GraphView graphView, PeerAlgorithm method, FlatVector x) {

@@ -375,7 +375,6 @@ public final class PeerLedger {
     allGo = true;
   }
 
-  /** The workers who wait to be released. */
   public List<PeerId> leaving() {
     return holders.leaving();
   }
@@ -462,12 +461,10 @@ public final class PeerLedger {
     return inMean;
   }
 
-  /** The work that is in the last mean. */
   public PeerProgress inMean() {
     return inMean;
   }
 
-  /** Gives the samples that have become available to the workers without a round. */
   public void assignToIdle(double at) {
     ahead.ifPresent(a -> a.assignToIdle(at));
   }

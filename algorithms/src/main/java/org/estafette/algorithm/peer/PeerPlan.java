@@ -33,9 +33,6 @@ public record PeerPlan(
     ASYNCHRONOUS
   }
 
-  /**
-   * @throws IllegalArgumentException if a number is out of range
-   */
   public PeerPlan {
     if (steps < 1) {
       throw new IllegalArgumentException("steps=" + steps + " (expected >= 1)");

@@ -86,7 +86,6 @@ final class PeerRounds {
     inbox.need(plan.pace() == Pace.OVERLAPPED ? context.tick : context.tick + 1, 0);
   }
 
-  /** Starts training from x. */
   void startTraining() {
     context.observer.began(x);
     method.begin(x);

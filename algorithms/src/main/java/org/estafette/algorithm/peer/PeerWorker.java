@@ -151,7 +151,6 @@ public final class PeerWorker implements Peer {
     }
   }
 
-  /** Switches to the graph of a new generation. */
   private void wire(long newGeneration, SortedSet<PeerId> nowLive) {
     boolean first = !joins && context.generation == Long.MIN_VALUE;
     SortedSet<PeerId> before = context.live;

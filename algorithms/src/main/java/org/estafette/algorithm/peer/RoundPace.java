@@ -16,9 +16,6 @@ public record RoundPace(int steps, double length, double stride, double share) {
     this(steps, length, stride, 1);
   }
 
-  /**
-   * @throws IllegalArgumentException if a number is out of range
-   */
   public RoundPace {
     if (steps < 1 || !(length > 0) || !(stride > 0)) {
       throw new IllegalArgumentException(

@@ -272,7 +272,6 @@ final class RoundsAhead {
         .toList();
   }
 
-  /** Gives the samples that have become available to the workers without a round. */
   void assignToIdle(double at) {
     idle().forEach(held -> assign(held, at));
   }
@@ -301,7 +300,6 @@ final class RoundsAhead {
     }
   }
 
-  /** Steps that were taken twice. */
   long irregular() {
     return irregular;
   }

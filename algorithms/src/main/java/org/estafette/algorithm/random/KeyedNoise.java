@@ -10,13 +10,11 @@ import org.estafette.memory.TensorSpec;
  * same key and number give the same noise.
  */
 public final class KeyedNoise {
-  /** Bytes of a key. */
   public static final int KEY_BYTES = 32;
 
   private final byte[] key;
   private final Elementwise each = new Elementwise(1);
 
-  /** Creates a noise source from a key of {@link #KEY_BYTES} bytes. */
   public KeyedNoise(byte[] key) {
     this.key = key.clone();
   }

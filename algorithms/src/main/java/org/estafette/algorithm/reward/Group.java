@@ -10,7 +10,6 @@ import org.estafette.algorithm.model.Completion;
  * @param rewards of each answer: finite, or NaN for one that has none
  */
 public record Group(int[] prompt, List<Completion> answers, double[] rewards) {
-  /** The tokens of all answers. */
   public int answerTokens() {
     return answers.stream().mapToInt(answer -> answer.tokens().length).sum();
   }

@@ -12,7 +12,6 @@ import org.estafette.algorithm.model.Completion;
  * @param stepTokens of all the step's answers, over which the loss is the mean
  */
 public record Turns(List<ScoredTurn> learned, int stepTokens) {
-  /** Scores the answers of these groups. */
   public static Turns of(List<Group> groups, Advantages advantages, Grpo loss) {
     List<ScoredTurn> learned = new ArrayList<>();
     for (Group group : groups) {

@@ -12,7 +12,6 @@ public record Mean() implements Aggregation {
     into.weightedSum(deltas, weights, count);
   }
 
-  /** {@code outer.aggregation.rule = "mean"}. */
   @AutoService(AggregationProvider.class)
   public static final class Provider implements AggregationProvider {
     @Override

@@ -19,7 +19,6 @@ import org.estafette.algorithm.train.LearningRate;
  */
 public record WarmupCosine(double total, double warmup, double peak, double floor)
     implements LearningRate {
-  /** Checks the order of the numbers. */
   public WarmupCosine {
     if (!(warmup >= 0 && total > warmup)) {
       throw new IllegalArgumentException(
@@ -40,7 +39,6 @@ public record WarmupCosine(double total, double warmup, double peak, double floo
     return floor + 0.5 * (peak - floor) * (1 + Math.cos(Math.PI * progress));
   }
 
-  /** {@code schedule.kind = "cosine"}. */
   @AutoService(LearningRateProvider.class)
   public static final class Provider implements LearningRateProvider {
     static final Option<Double> WARMUP =

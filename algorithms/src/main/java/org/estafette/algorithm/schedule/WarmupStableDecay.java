@@ -30,10 +30,8 @@ public record WarmupStableDecay(
     return falling > 0 ? warm * Math.clamp((total - step) / falling, 0, 1) : warm;
   }
 
-  /** {@code schedule.kind = "wsd"}. */
   @AutoService(LearningRateProvider.class)
   public static final class Provider implements LearningRateProvider {
-    /** Its name in the configuration. */
     public static final String KIND = "wsd";
 
     private static final Option<Double> COOLDOWN =

@@ -10,7 +10,6 @@ import java.math.RoundingMode;
  * @param whole whether only whole numbers are drawn
  */
 public record Prior(double low, double high, boolean logarithmic, boolean whole) {
-  /** Checks the ends. */
   public Prior {
     if (!(low < high) || !Double.isFinite(high - low)) {
       throw new IllegalArgumentException("expected a finite lower end below a finite upper one");
@@ -23,7 +22,6 @@ public record Prior(double low, double high, boolean logarithmic, boolean whole)
     }
   }
 
-  /** Real numbers whose logarithm is uniform. */
   public static Prior logUniform(double low, double high) {
     return new Prior(low, high, true, false);
   }

@@ -8,7 +8,6 @@ import org.estafette.algorithm.random.CounterRandom;
  * the trials of a shorter one, and a further setting leaves the others' values as they are.
  */
 public record RandomSearch(long seed) {
-  /** The value of a setting in a trial. */
   public double value(long trial, String setting, Prior prior) {
     long key = CounterRandom.key(seed, CounterRandom.key(setting));
     return prior.at(CounterRandom.uniform(key, trial));

@@ -21,7 +21,6 @@ public final class ByteLevel {
 
   private ByteLevel() {}
 
-  /** The letter of a byte. */
   public static char letter(int unsigned) {
     return LETTERS[unsigned];
   }

@@ -9,10 +9,8 @@ import java.util.Set;
  * Treats each UTF-8 byte as a token. The zero byte, which does not occur in text, ends a document.
  */
 public final class ByteTokenizer implements Tokenizer {
-  /** Number of tokens. */
   public static final int VOCABULARY = 256;
 
-  /** The token that ends a document. */
   public static final int END = 0;
 
   @Override

@@ -51,7 +51,6 @@ public final class DocumentMarks {
     return all;
   }
 
-  /** Whether a token is BOS or EOS. */
   public boolean isMark(int token) {
     return token == end || (beginning.length > 0 && token == beginning[0]);
   }

@@ -28,7 +28,6 @@ import org.estafette.memory.TensorSpec;
 public record AdamW(
     double beta1, double beta2, double epsilon, double weightDecay, boolean decayMatricesOnly)
     implements InnerOptimizer {
-  /** Checks the ranges. */
   public AdamW {
     InnerOptimizers.belowOne("beta1", beta1);
     InnerOptimizers.belowOne("beta2", beta2);
@@ -178,7 +177,6 @@ public record AdamW(
         .toArray(DeviceVector[]::new);
   }
 
-  /** {@code inner.optimizer = "adamw"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     public static final Option<Double> BETA1 =

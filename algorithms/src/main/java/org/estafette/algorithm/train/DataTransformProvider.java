@@ -30,7 +30,6 @@ public interface DataTransformProvider extends MethodProvider {
     return () -> create(data, options);
   }
 
-  /** Provides {@code none}. */
   @AutoService(DataTransformProvider.class)
   final class None implements DataTransformProvider {
     @Override

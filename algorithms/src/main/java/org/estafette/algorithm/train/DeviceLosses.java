@@ -70,7 +70,6 @@ final class DeviceLosses implements Losses {
     this.clipNorm = clipNorm;
   }
 
-  /** Replaces the dataset as the source of the batches. */
   void readFrom(BatchSource batches) {
     data = batches;
   }

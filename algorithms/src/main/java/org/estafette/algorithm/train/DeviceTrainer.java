@@ -85,7 +85,6 @@ public final class DeviceTrainer implements LocalTrainer {
    * Allocates the arena; the parameters are zero until {@link #load}.
    *
    * @param model used by this trainer only, and closed with it, even if this throws
-   * @param batchSize samples per step
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   public DeviceTrainer(
@@ -97,10 +96,7 @@ public final class DeviceTrainer implements LocalTrainer {
    * Allocates the arena; the parameters are zero until {@link #load}.
    *
    * @param model used by this trainer only, and closed with it, even if this throws
-   * @param batchSize samples per step
-   * @param asynchronous whether to copy Δ and the parameters asynchronously during steps, which
-   *     takes one more vector. Otherwise {@link #endOverlap} must follow {@link #startBaseUpload}
-   *     before the next step
+   * @param asynchronous whether to copy Δ and the parameters asynchronously during steps, which takes one more vector. Otherwise {@link #endOverlap} must follow {@link #startBaseUpload} before the next step
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   public DeviceTrainer(

@@ -57,7 +57,6 @@ public final class DeviceValidator implements LocalScorer {
    * Allocates all memory.
    *
    * @param model used by this validator only, and closed with it, even if this throws
-   * @param batchSize samples per batch
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   public DeviceValidator(Device device, Model model, Dataset data, int batchSize) {

@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record EstimatedGradients(InnerOptimizer optimizer, PortableOptimizer source)
     implements InnerOptimizer {
-  /**
-   * @throws IllegalArgumentException if the optimizer needs more gradients than are estimated
-   */
   public EstimatedGradients {
     if (optimizer.choosesGradients()) {
       throw new IllegalArgumentException(

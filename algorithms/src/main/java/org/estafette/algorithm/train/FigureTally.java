@@ -14,7 +14,6 @@ public final class FigureTally implements ObjDoubleConsumer<String> {
   private int count;
   private int terms;
 
-  /** Begins a round. */
   public void clear() {
     Arrays.fill(sums, 0);
     Arrays.fill(weights, 0);
@@ -48,7 +47,6 @@ public final class FigureTally implements ObjDoubleConsumer<String> {
     }
   }
 
-  /** Those of the round so far. */
   public Map<String, Double> means() {
     if (count == 0) {
       return Map.of();

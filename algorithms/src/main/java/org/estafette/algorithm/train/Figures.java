@@ -22,7 +22,6 @@ public final class Figures {
 
   private Figures() {}
 
-  /** Whether a figure may have this name. */
   public static boolean isName(@Nullable String name) {
     return name != null && NAME.matcher(name).matches();
   }

@@ -27,7 +27,6 @@ import org.estafette.memory.Layout;
 public record Momentum(
     double momentum, boolean nesterov, double weightDecay, double intake, double gain)
     implements InnerOptimizer {
-  /** Checks the ranges. */
   public Momentum {
     InnerOptimizers.belowOne("momentum", momentum);
     InnerOptimizers.atLeastZero("weightDecay", weightDecay);
@@ -91,7 +90,6 @@ public record Momentum(
   public static final Option<Double> DECAY =
       Option.number("momentum", 0.9, Range.below(0, 1), "Decay of the momentum.");
 
-  /** {@code inner.optimizer = "momentum"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class HeavyBallProvider implements InnerOptimizerProvider {
     @Override
@@ -105,7 +103,6 @@ public record Momentum(
     }
   }
 
-  /** {@code inner.optimizer = "nesterov"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class NesterovProvider implements InnerOptimizerProvider {
     @Override

@@ -58,14 +58,12 @@ public record Muon(
     double of(int rows, int columns);
   }
 
-  /** Checks the ranges. */
   public Muon {
     InnerOptimizers.belowOne("momentum", momentum);
     InnerOptimizers.atLeastZero("weightDecay", weightDecay);
     InnerOptimizers.aboveZero("period", period);
   }
 
-  /** With the options' defaults. */
   public static Muon withDefaults(double weightDecay) {
     return Provider.of(OptionValues.of(Provider.OPTIONS, Map.of("weight-decay", weightDecay)));
   }
@@ -222,7 +220,6 @@ public record Muon(
     }
   }
 
-  /** {@code inner.optimizer = "muon"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Integer> ITERATIONS =

@@ -33,7 +33,6 @@ public record NAdam(AdamW adam, double momentumDecay) implements InnerOptimizer 
   /** Below this, a product no longer changes 1 − Π. */
   private static final double NEGLIGIBLE = 1e-17;
 
-  /** Checks the range. */
   public NAdam {
     InnerOptimizers.atLeastZero("momentumDecay", momentumDecay);
   }
@@ -122,7 +121,6 @@ public record NAdam(AdamW adam, double momentumDecay) implements InnerOptimizer 
     return adam.beta1() * (1 - Math.pow(0.96, momentumDecay * step) / 2);
   }
 
-  /** {@code inner.optimizer = "nadam"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Double> MOMENTUM_DECAY =

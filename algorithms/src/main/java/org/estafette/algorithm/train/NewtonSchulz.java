@@ -43,7 +43,6 @@ public record NewtonSchulz(List<Quintic> iterations, double epsilon) {
         COEFFICIENTS.subList(MAX_ITERATIONS - iterations, MAX_ITERATIONS), 1e-8);
   }
 
-  /** Checks epsilon and that there is an iteration. */
   public NewtonSchulz {
     iterations = List.copyOf(iterations);
     InnerOptimizers.aboveZero("epsilon", epsilon);

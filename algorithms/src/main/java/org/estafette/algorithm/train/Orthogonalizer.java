@@ -49,7 +49,6 @@ final class Orthogonalizer {
     }
   }
 
-  /** Elements of workspace for these matrices. */
   static long workspace(List<HiddenMatrix> matrices) {
     long elements = 2 * largest(matrices);
     for (int side : sides(matrices)) {

@@ -45,7 +45,6 @@ public interface PortableOptimizer extends InnerOptimizer {
       List<FlatVector> moments,
       List<FlatVector> scratch,
       Losses losses) {
-    /** Copies the lists. */
     public Vectors {
       moments = List.copyOf(moments);
       scratch = List.copyOf(scratch);

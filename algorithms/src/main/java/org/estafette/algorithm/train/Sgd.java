@@ -16,7 +16,6 @@ import org.estafette.memory.Layout;
  * @param weightDecay coupled weight decay
  */
 public record Sgd(double weightDecay) implements InnerOptimizer {
-  /** Checks the range. */
   public Sgd {
     InnerOptimizers.atLeastZero("weightDecay", weightDecay);
   }
@@ -45,7 +44,6 @@ public record Sgd(double weightDecay) implements InnerOptimizer {
     };
   }
 
-  /** {@code inner.optimizer = "sgd"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     @Override

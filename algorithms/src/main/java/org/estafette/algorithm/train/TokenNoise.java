@@ -46,7 +46,6 @@ public final class TokenNoise implements DataTransform {
     }
   }
 
-  /** Provides {@code token-noise}. */
   @AutoService(DataTransformProvider.class)
   public static final class Provider implements DataTransformProvider {
     private static final Option<Double> SHARE =

@@ -4,15 +4,11 @@ package org.estafette.algorithm.train;
  * The work of one round.
  *
  * @param steps local steps H
- * @param shard the data shard
- * @param shardStep where the round starts in that shard: the steps taken on it before or, after
- *     parts of steps, a number of {@code StepNumbers}
+ * @param shardStep where the round starts in that shard: the steps taken on it before or, after parts of steps, a number of {@code StepNumbers}
  * @param scheduleStep position of the first local step in the learning-rate schedule
  * @param scheduleStride how far one local step advances the schedule
- * @param phase for rounds of several exchanges: what the server has sent, see {@link RoundStages};
- *     otherwise 0
- * @param share of a batch that each step takes, if the trainer can divide steps; usually 1. A step
- *     begins at the sample after the last one of the step before
+ * @param phase for rounds of several exchanges: what the server has sent, see {@link RoundStages}; otherwise 0
+ * @param share of a batch that each step takes, if the trainer can divide steps; usually 1. A step begins at the sample after the last one of the step before
  */
 public record TrainOrder(
     int steps,
@@ -47,9 +43,6 @@ public record TrainOrder(
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, phase, other);
   }
 
-  /**
-   * @throws IllegalArgumentException if {@code steps} is below 1 or {@code phase} below 0
-   */
   public TrainOrder {
     share = share > 0 && share < 1 ? share : 1; // Any other value stands for whole batches.
 

@@ -7,9 +7,6 @@ package org.estafette.algorithm.train;
 public final class TrainerLostException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /**
-   * @param message which machine, and what happened to it
-   */
   public TrainerLostException(String message) {
     super(message);
   }

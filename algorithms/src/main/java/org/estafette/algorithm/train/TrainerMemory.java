@@ -27,7 +27,6 @@ final class TrainerMemory implements AutoCloseable {
   final @Nullable DeviceVector transfer;
   final @Nullable DeviceVector sum;
 
-  /** The optimizer's workspace. */
   final DeviceVector work;
 
   private long used;

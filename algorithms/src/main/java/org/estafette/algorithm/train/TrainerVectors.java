@@ -86,7 +86,6 @@ record TrainerVectors(
     return Math.addExact(vectors * stride(), workspace);
   }
 
-  /** Where the activations begin. */
   long activationsOffset() {
     return activations == 0 ? own() : aligned(own());
   }

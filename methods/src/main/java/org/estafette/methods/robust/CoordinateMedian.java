@@ -22,7 +22,6 @@ public record CoordinateMedian() implements Aggregation {
     return 3;
   }
 
-  /** {@code outer.aggregation.rule = "median"}. */
   @AutoService(AggregationProvider.class)
   public static final class Provider implements AggregationProvider {
     @Override

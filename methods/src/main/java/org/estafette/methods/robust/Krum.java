@@ -108,7 +108,6 @@ public final class Krum implements Aggregation {
       Option.integer(
           "byzantine", 1, Range.atLeast(0), "f: faulty pushes to tolerate, of at least 2f + 3.");
 
-  /** {@code outer.aggregation.rule = "krum"}. */
   @AutoService(AggregationProvider.class)
   public static final class Provider implements AggregationProvider {
     @Override
@@ -122,7 +121,6 @@ public final class Krum implements Aggregation {
     }
   }
 
-  /** {@code outer.aggregation.rule = "multi-krum"}. */
   @AutoService(AggregationProvider.class)
   public static final class MultiProvider implements AggregationProvider {
     private static final Option<Optional<Integer>> KEEP =

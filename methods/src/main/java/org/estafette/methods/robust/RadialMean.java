@@ -37,7 +37,6 @@ public record RadialMean() implements Aggregation {
     into.scale(direction >= SHORTEST ? length / direction : 0);
   }
 
-  /** {@code outer.aggregation.rule = "radial-mean"}. */
   @AutoService(AggregationProvider.class)
   public static final class Provider implements AggregationProvider {
     @Override

@@ -16,7 +16,6 @@ import org.estafette.memory.FlatVector;
  * @param trim share of the pushes that is cut off at each end
  */
 public record TrimmedMean(double trim) implements Aggregation {
-  /** Checks the share. */
   public TrimmedMean {
     if (!(trim > 0 && trim < 0.5)) {
       throw new IllegalArgumentException("trim=" + trim + " (expected 0 < trim < 0.5)");
@@ -38,7 +37,6 @@ public record TrimmedMean(double trim) implements Aggregation {
     return 3;
   }
 
-  /** {@code outer.aggregation.rule = "trimmed-mean"}. */
   @AutoService(AggregationProvider.class)
   public static final class Provider implements AggregationProvider {
     private static final Option<Double> TRIM =

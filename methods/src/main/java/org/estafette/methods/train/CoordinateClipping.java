@@ -28,7 +28,6 @@ import org.estafette.memory.Precision;
  */
 public record CoordinateClipping(double fraction, double momentum, double weightDecay)
     implements PortableOptimizer {
-  /** Checks the ranges. */
   public CoordinateClipping {
     InnerOptimizers.belowOne("fraction", fraction);
     InnerOptimizers.belowOne("momentum", momentum);
@@ -119,7 +118,6 @@ public record CoordinateClipping(double fraction, double momentum, double weight
     }
   }
 
-  /** {@code inner.optimizer = "coordinate-clipping"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Double> FRACTION =

@@ -35,7 +35,6 @@ public record DeltaSgd(
     implements PortableOptimizer {
   private static final double CODE_EPSILON = 1e-8;
 
-  /** Checks the ranges. */
   public DeltaSgd {
     InnerOptimizers.aboveZero("first", first);
     InnerOptimizers.aboveZero("gamma", gamma);
@@ -136,7 +135,6 @@ public record DeltaSgd(
     }
   }
 
-  /** {@code inner.optimizer = "delta-sgd"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Double> FIRST =

@@ -48,7 +48,6 @@ public record EntropySgd(
   private static final Noise SEEDED =
       (shard, n, index) -> CounterRandom.gaussian(CounterRandom.key(KEY, shard, n), index);
 
-  /** Checks the ranges. */
   public EntropySgd {
     InnerOptimizers.atLeastZero("walk", walk);
     InnerOptimizers.atLeastZero("gamma", gamma);
@@ -121,7 +120,6 @@ public record EntropySgd(
     };
   }
 
-  /** {@code inner.optimizer = "entropy-sgd"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Integer> WALK =

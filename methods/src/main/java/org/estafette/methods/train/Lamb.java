@@ -15,19 +15,16 @@ import org.estafette.kernel.AdamStep;
 import org.estafette.memory.FlatVector;
 
 /**
- * LAMB (You et al., arXiv 1904.00962): Adam's steps, scaled in each layer to the norm of its
- * parameters.
+ * LAMB (You et al., arXiv 1904.00962): Adam's steps, scaled in each layer to the norm of its parameters.
  *
  * <pre>u = m̂/(√v̂ + ε) + weightDecay·x;  xₗ ← xₗ − rate·uₗ·‖xₗ‖/‖uₗ‖</pre>
  *
  * @param beta1 β₁ in [0, 1)
  * @param beta2 β₂ in [0, 1)
  * @param epsilon ε > 0
- * @param weightDecay weight decay
  */
 public record Lamb(double beta1, double beta2, double epsilon, double weightDecay)
     implements PortableOptimizer {
-  /** Checks the ranges. */
   public Lamb {
     InnerOptimizers.belowOne("beta1", beta1);
     InnerOptimizers.belowOne("beta2", beta2);
@@ -85,7 +82,6 @@ public record Lamb(double beta1, double beta2, double epsilon, double weightDeca
     };
   }
 
-  /** {@code inner.optimizer = "lamb"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Double> BETA2 = AdamW.Provider.BETA2.withDefault(0.999);

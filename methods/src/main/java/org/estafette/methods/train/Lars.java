@@ -30,7 +30,6 @@ import org.estafette.memory.FlatVector;
  * @param weightDecay coupled weight decay
  */
 public record Lars(int parts, double momentum, double weightDecay) implements PortableOptimizer {
-  /** Checks the ranges. */
   public Lars {
     InnerOptimizers.aboveZero("parts", parts);
     InnerOptimizers.belowOne("momentum", momentum);
@@ -126,7 +125,6 @@ public record Lars(int parts, double momentum, double weightDecay) implements Po
 
   private static final Option<Double> DECAY = InnerOptimizerProvider.WEIGHT_DECAY.withDefault(1e-4);
 
-  /** {@code inner.optimizer = "lars"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     @Override
@@ -141,7 +139,6 @@ public record Lars(int parts, double momentum, double weightDecay) implements Po
     }
   }
 
-  /** {@code inner.optimizer = "clars"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class ClarsProvider implements InnerOptimizerProvider {
     private static final Option<Integer> PARTS =

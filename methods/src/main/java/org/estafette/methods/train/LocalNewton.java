@@ -43,7 +43,6 @@ public record LocalNewton(
     implements PortableOptimizer {
   /** Who chooses the length of the step. */
   public enum Search {
-    /** No line search: μ = 1. */
     NONE,
     /** Each worker for its own step. */
     LOCAL,
@@ -51,7 +50,6 @@ public record LocalNewton(
     GLOBAL
   }
 
-  /** Checks the ranges. */
   public LocalNewton {
     InnerOptimizers.aboveZero("iterations", iterations);
     InnerOptimizers.atLeastZero("ridge", ridge);
@@ -330,7 +328,6 @@ public record LocalNewton(
     return phases() > 1 ? Optional.of(new Server(length, precision)) : Optional.empty();
   }
 
-  /** {@code inner.optimizer = "newton"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Search> SEARCH =

@@ -20,7 +20,6 @@ import org.estafette.memory.Elementwise;
  * @param penalty l1
  */
 public record ProximalSgd(double penalty) implements PortableOptimizer {
-  /** Checks the range. */
   public ProximalSgd {
     InnerOptimizers.atLeastZero("penalty", penalty);
   }
@@ -49,7 +48,6 @@ public record ProximalSgd(double penalty) implements PortableOptimizer {
     };
   }
 
-  /** {@code inner.optimizer = "proximal-sgd"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Double> PENALTY =

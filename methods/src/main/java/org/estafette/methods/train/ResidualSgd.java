@@ -30,7 +30,6 @@ import org.estafette.memory.FlatVector;
  */
 public record ResidualSgd(double absorbed, double momentum, double weightDecay)
     implements PortableOptimizer {
-  /** Checks the ranges. */
   public ResidualSgd {
     InnerOptimizers.aboveZero("absorbed", absorbed);
     InnerOptimizers.belowOne("momentum", momentum);
@@ -81,7 +80,6 @@ public record ResidualSgd(double absorbed, double momentum, double weightDecay)
     }
   }
 
-  /** {@code inner.optimizer = "rsgd"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Double> ABSORBED =

@@ -75,7 +75,6 @@ public record Savic(
       (shard, batch, index) ->
           CounterRandom.bits(CounterRandom.key(KEY, shard, batch), index) < 0 ? -1 : 1;
 
-  /** Checks the ranges. */
   public Savic {
     InnerOptimizers.belowOne("beta", beta);
     InnerOptimizers.aboveZero("alpha", alpha);
@@ -296,7 +295,6 @@ public record Savic(
     return new Server(length, precision);
   }
 
-  /** {@code inner.optimizer = "savic"}. */
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Family> FAMILY =

@@ -38,7 +38,6 @@ public record TargetProjection() implements PortableOptimizer {
     };
   }
 
-  /** {@code inner.gradient.source = "tpsgd"}. */
   @AutoService(GradientSource.class)
   public static final class Provider implements GradientSource {
     @Override

@@ -44,7 +44,6 @@ public record ZerothOrder(
     implements PortableOptimizer {
   /** How the variance is reduced. */
   public enum Reduction {
-    /** No variance reduction. */
     PLAIN,
     /** Using the estimates at a snapshot. */
     SVRG,
@@ -63,7 +62,6 @@ public record ZerothOrder(
   private static final Choice RANDOM =
       (step, components) -> CounterRandom.below(KEY, step, components);
 
-  /** Checks the ranges. */
   public ZerothOrder {
     InnerOptimizers.aboveZero("components", components);
     InnerOptimizers.aboveZero("epoch", period);
@@ -262,7 +260,6 @@ public record ZerothOrder(
             RANDOM));
   }
 
-  /** {@code inner.gradient.source = "zo-sgd"}. */
   @AutoService(GradientSource.class)
   public static final class Plain implements GradientSource {
     @Override
@@ -277,7 +274,6 @@ public record ZerothOrder(
     }
   }
 
-  /** {@code inner.gradient.source = "zo-svrg"}. */
   @AutoService(GradientSource.class)
   public static final class Svrg implements GradientSource {
     private static final Option<Integer> PERIOD =
@@ -300,7 +296,6 @@ public record ZerothOrder(
     }
   }
 
-  /** {@code inner.gradient.source = "zo-saga"}. */
   @AutoService(GradientSource.class)
   public static final class Saga implements GradientSource {
     @Override

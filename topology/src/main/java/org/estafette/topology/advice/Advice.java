@@ -2,7 +2,6 @@ package org.estafette.topology.advice;
 
 /** The result of checking a plan before it starts. */
 public sealed interface Advice {
-  /** No problem was found. */
   record Ok() implements Advice {
     @Override
     public String toString() {

@@ -7,15 +7,9 @@ import org.estafette.topology.MixingMatrix;
  * The graph-related settings of a run.
  *
  * @param needs the method's requirements
- * @param graph the communication graph
  * @param mixing its weights; used for {@link GraphRequirements.Averaging} only
  */
 public record Plan(GraphRequirements needs, Graph graph, MixingMatrix mixing) {
-  /**
-   * Checks the sizes.
-   *
-   * @throws IllegalArgumentException if graph and weights differ in size
-   */
   public Plan {
     if (graph.size() != mixing.size()) {
       throw new IllegalArgumentException(

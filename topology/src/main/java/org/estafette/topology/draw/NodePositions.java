@@ -13,7 +13,6 @@ public final class NodePositions {
    * The layout that suits a kind.
    *
    * @param kind as {@code Topologies} names it
-   * @param graph the graph to draw
    */
   public static Positions of(String kind, Graph graph) {
     if (graph.isTree()) {

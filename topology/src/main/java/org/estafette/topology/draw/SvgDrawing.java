@@ -11,7 +11,6 @@ public final class SvgDrawing {
 
   private SvgDrawing() {}
 
-  /** The document. */
   public static String of(Graph graph, Positions layout, String title) {
     double inner = WIDTH - 2 * MARGIN;
     double drawn = Math.max(2, layout.aspect() * inner);

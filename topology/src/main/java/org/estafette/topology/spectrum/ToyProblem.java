@@ -26,11 +26,6 @@ public record ToyProblem(EffectiveNeighbours neighbours, double zeta) {
   private static final int GRID = 60;
   private static final int ITERATIONS = 10_000;
 
-  /**
-   * Checks the noise.
-   *
-   * @throws IllegalArgumentException for ζ below 1
-   */
   public ToyProblem {
     if (!(zeta >= 1 && zeta < Double.POSITIVE_INFINITY)) {
       throw new IllegalArgumentException("zeta=" + zeta + " (expected a finite number ≥ 1)");

@@ -19,7 +19,6 @@ public record LlamaVariant(
     boolean fused,
     double rotatedShare,
     Scales scales) {
-  /** Llama itself. */
   public static final LlamaVariant PLAIN =
       new LlamaVariant(Norms.BEFORE, false, false, Gate.SILU, false, 1, Scales.NONE);
 
@@ -58,7 +57,6 @@ public record LlamaVariant(
    * @param logits of the logits
    */
   public record Scales(double embedding, double scores, double branches, double logits) {
-    /** All are 1. */
     public static final Scales NONE = new Scales(1, 1, 1, 1);
   }
 

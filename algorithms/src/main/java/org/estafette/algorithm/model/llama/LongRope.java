@@ -15,7 +15,6 @@ import java.util.List;
 public record LongRope(
     double base, List<Double> shortFactors, List<Double> longFactors, int context, double amplitude)
     implements Rotation {
-  /** Copies the lists. */
   public LongRope {
     shortFactors = List.copyOf(shortFactors);
     longFactors = List.copyOf(longFactors);

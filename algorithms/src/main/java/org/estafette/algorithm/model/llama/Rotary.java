@@ -14,7 +14,6 @@ public record Rotary(double base, Stretch stretch) implements Rotation {
     double of(double frequency);
   }
 
-  /** No change. */
   public record None() implements Stretch {
     @Override
     public double of(double frequency) {

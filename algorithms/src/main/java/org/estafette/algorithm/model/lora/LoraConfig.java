@@ -13,9 +13,6 @@ public record LoraConfig(int rank, double alpha, List<String> targets) {
   /** Stands for all hidden matrices. */
   public static final String ALL = "all";
 
-  /**
-   * @throws IllegalArgumentException if the rank is below 1 or the factor not positive
-   */
   public LoraConfig {
     if (rank < 1 || !(alpha > 0)) {
       throw new IllegalArgumentException(

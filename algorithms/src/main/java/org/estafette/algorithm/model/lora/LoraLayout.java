@@ -156,7 +156,6 @@ public final class LoraLayout {
     return targets.stream().map(t -> last(t.matrix().name())).distinct().toList();
   }
 
-  /** The low-rank adapters. */
   public List<LowRank> lowRank() {
     return targets.stream().map(Target::adapter).toList();
   }
@@ -166,7 +165,6 @@ public final class LoraLayout {
     return inFull;
   }
 
-  /** The rows that are trained in full. */
   public List<TokenRows> rows() {
     return rows;
   }

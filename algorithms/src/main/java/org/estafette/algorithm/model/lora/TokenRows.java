@@ -9,7 +9,6 @@ import java.util.List;
  * @param tokens distinct, in the order of the trained rows
  */
 public record TokenRows(String matrix, List<Integer> tokens) {
-  /** Copies the list. */
   public TokenRows {
     tokens = List.copyOf(tokens);
   }

@@ -79,12 +79,10 @@ final class GraphParameters {
     return layout;
   }
 
-  /** The flat vector; {@link #load} copies it into the graph. */
   Float32Vector values() {
     return values;
   }
 
-  /** Copies {@link #values} into the graph's variables. */
   void load() {
     for (Slot slot : slots) {
       slot.ofGraph().assign(slot.flat());

@@ -35,7 +35,6 @@ public final class RelayGrad implements PeerMethod {
   private double mass = 1;
   private boolean composed;
 
-  /** For vectors of that length and precision. */
   public RelayGrad(long length, Precision precision) {
     this.delta = precision.zeros(length);
   }
@@ -134,7 +133,6 @@ public final class RelayGrad implements PeerMethod {
     tree.close();
   }
 
-  /** {@code estafette.relay.form = "gradient"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     /** Delay, in rounds, from which step sizes must be smaller. */

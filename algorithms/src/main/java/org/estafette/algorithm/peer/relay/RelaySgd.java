@@ -66,7 +66,6 @@ public final class RelaySgd implements PeerMailbox {
     this.start = fill == Fill.START ? precision.zeros(length) : null;
   }
 
-  /** Plain RelaySGD, with {@code keep} = 0. */
   public RelaySgd(Fill fill, long length, Precision precision) {
     this(fill, 0, length, precision);
   }
@@ -218,7 +217,6 @@ public final class RelaySgd implements PeerMailbox {
     return new RelaySgd(fill, keep, layout.length(), precision);
   }
 
-  /** Base class of the two providers. */
   abstract static class BaseProvider implements PeerAlgorithmProvider {
     @Override
     public Set<Pace> paces() {
@@ -231,7 +229,6 @@ public final class RelaySgd implements PeerMailbox {
     }
   }
 
-  /** {@code estafette.relay.form = "model"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider extends BaseProvider {
     @Override
@@ -245,7 +242,6 @@ public final class RelaySgd implements PeerMailbox {
     }
   }
 
-  /** {@code estafette.relay.form = "mix"}. */
   @AutoService(PeerProvider.class)
   public static final class MixProvider extends BaseProvider {
     private static final Option<Double> MIX =

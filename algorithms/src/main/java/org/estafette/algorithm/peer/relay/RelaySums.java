@@ -26,7 +26,9 @@ final class RelaySums implements AutoCloseable {
     final Lease lease;
     final double count;
 
-    /** It arrived in this exchange. */
+    /**
+     * Whether the message arrived in this exchange.
+     */
     boolean fresh = true;
 
     boolean applied;
@@ -200,7 +202,9 @@ final class RelaySums implements AutoCloseable {
     return count;
   }
 
-  /** One more operand of {@link #sumInto}. */
+  /**
+   * Adds an operand for the next {@link #sumInto}.
+   */
   RelaySums operand(FlatVector x, double weight) {
     if (operands == xs.length) {
       xs = Arrays.copyOf(xs, 2 * operands);
@@ -217,7 +221,9 @@ final class RelaySums implements AutoCloseable {
     operands = 0;
   }
 
-  /** The vectors that it allocates for that many neighbours. */
+  /**
+   * The vectors that this allocates for that many neighbours.
+   */
   static int vectors(int neighbours) {
     return neighbours <= DIRECT ? 0 : 1 + neighbours;
   }
@@ -273,7 +279,6 @@ final class RelaySums implements AutoCloseable {
     return count;
   }
 
-  /** Releases all held messages. */
   @Override
   public void close() {
     for (List<Entry> edge : edges) {

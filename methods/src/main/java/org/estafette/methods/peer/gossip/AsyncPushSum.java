@@ -55,7 +55,6 @@ public final class AsyncPushSum extends AbstractPushSum {
   private double leaving;
   private long generation = NONE;
 
-  /** For vectors of that length and precision. */
   public AsyncPushSum(long length, Precision precision, PushSum.Step step) {
     super(length, precision, step);
     this.length = length;
@@ -148,7 +147,6 @@ public final class AsyncPushSum extends AbstractPushSum {
     }
   }
 
-  /** {@code estafette.gossip.method = "async-push-sum"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider extends PushSum.OnDirectedGraphs {
     @Override

@@ -146,7 +146,6 @@ final class Averaging implements AutoCloseable {
     }
   }
 
-  /** Releases unused messages. */
   @Override
   public void close() {
     for (int part = 0; part < parts; part++) {

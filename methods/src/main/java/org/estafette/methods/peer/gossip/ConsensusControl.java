@@ -146,7 +146,6 @@ public final class ConsensusControl extends AveragingMethod {
     return true;
   }
 
-  /** {@code estafette.gossip.method = "consensus-control"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     private static final Option<Double> TARGET =

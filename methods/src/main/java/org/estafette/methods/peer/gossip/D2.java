@@ -81,7 +81,6 @@ public final class D2 extends AveragingMethod {
     return Map.of("correction", correction);
   }
 
-  /** {@code estafette.gossip.method = "d2"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     @Override
@@ -106,7 +105,6 @@ public final class D2 extends AveragingMethod {
     }
   }
 
-  /** {@code estafette.gossip.method = "exact-diffusion"}. */
   @AutoService(PeerProvider.class)
   public static final class LazyProvider implements PeerMethodProvider {
     @Override

@@ -113,7 +113,6 @@ public final class DpSgd implements PeerMailbox {
     averaging.close();
   }
 
-  /** {@code estafette.gossip.method = "dp-sgd"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerAlgorithmProvider {
     @Override

@@ -8,8 +8,6 @@ public interface EdgeBasis {
   /**
    * Fills the factors of one matrix.
    *
-   * @param lower slot of the lower end
-   * @param higher slot of the higher end
    * @param matrix which matrix of the layout
    * @param count power iterations done on the edge so far
    * @param p m × r

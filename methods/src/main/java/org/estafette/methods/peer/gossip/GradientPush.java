@@ -55,7 +55,6 @@ public final class GradientPush extends AveragingMethod {
     return done < averagings;
   }
 
-  /** {@code estafette.gossip.method = "sgp"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     private static final Option<Integer> AVERAGINGS =

@@ -31,7 +31,6 @@ public final class GradientTracking extends AveragingMethod {
   private long generation = NONE;
   private boolean first;
 
-  /** For vectors of that length and precision. */
   public GradientTracking(long length, Precision precision) {
     super(2, Averaging.Missing.RESCALE, length, precision);
     this.correction = precision.zeros(length);
@@ -100,7 +99,6 @@ public final class GradientTracking extends AveragingMethod {
     return Map.of("correction", correction);
   }
 
-  /** {@code estafette.gossip.method = "gradient-tracking"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     @Override

@@ -243,7 +243,6 @@ public final class LessBit implements PeerMethod {
     turns.clear();
   }
 
-  /** {@code estafette.gossip.method = "lessbit"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     private static final Option<Integer> PARTS =

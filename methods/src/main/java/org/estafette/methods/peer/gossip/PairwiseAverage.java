@@ -20,7 +20,6 @@ public final class PairwiseAverage {
     this.x = x;
   }
 
-  /** The model, shape (d). */
   public FlatVector parameters() {
     return x;
   }

@@ -151,7 +151,6 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-  // Membership.
 
   private void changed(View view, Effects effects) {
     if (view.generation() <= generation) {
@@ -230,7 +229,6 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-  // Rounds.
 
   private void train(Effects effects) {
     if (finished()) {
@@ -289,7 +287,6 @@ public final class PairwiseWorker implements Peer {
     train(effects);
   }
 
-  // Messages.
 
   private void received(Message message, Effects effects) {
     switch (message) {
@@ -453,7 +450,6 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-  /** {@code estafette.gossip.method = "ad-psgd"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerProvider {
     @Override

@@ -260,7 +260,6 @@ public final class PowerGossip implements PeerMethod {
     counts.clear();
   }
 
-  /** {@code estafette.gossip.method = "powergossip"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     @Override

@@ -42,7 +42,6 @@ public final class PushSum extends AbstractPushSum {
 
   private double sentShare;
 
-  /** For vectors of that length and precision. */
   public PushSum(long length, Precision precision, Step step) {
     super(length, precision, step);
   }
@@ -90,7 +89,6 @@ public final class PushSum extends AbstractPushSum {
     }
   }
 
-  /** Base class of the synchronous and asynchronous providers. */
   abstract static class OnDirectedGraphs implements PeerMethodProvider {
     @Override
     public Set<Pace> paces() {
@@ -109,7 +107,6 @@ public final class PushSum extends AbstractPushSum {
     }
   }
 
-  /** {@code estafette.gossip.method = "push-sum"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider extends OnDirectedGraphs {
     @Override

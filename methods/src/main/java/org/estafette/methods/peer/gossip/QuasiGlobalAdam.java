@@ -68,7 +68,6 @@ public final class QuasiGlobalAdam extends AveragingMethod {
     return false;
   }
 
-  /** {@code estafette.gossip.method = "qg-adam"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     @Override

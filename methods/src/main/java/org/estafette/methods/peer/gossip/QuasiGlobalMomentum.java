@@ -85,7 +85,6 @@ public final class QuasiGlobalMomentum extends AveragingMethod {
     return Map.of("momentum", momentum);
   }
 
-  /** {@code estafette.gossip.method = "qg"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     private static final Option<QuasiGlobalForm> FORM =
