@@ -70,10 +70,12 @@ public sealed interface Decision {
       implements Decision {}
 
   /**
-   * Counted steps are taken out of the count and assigned again, because a part of their update will never reach the model. They are the steps of the worker's latest accepted pushes.
+   * Counted steps are taken out of the count and assigned again, because a part of their update
+   * will never reach the model. They are the steps of the worker's latest accepted pushes.
    *
    * @param first the sequence number of the first of these pushes
-   * @param last the sequence number of the last one, which a synchronous round may apply only afterwards
+   * @param last the sequence number of the last one, which a synchronous round may apply only
+   *     afterwards
    * @param batches the samples of the steps, counted in whole batches
    */
   record Withdrawn(

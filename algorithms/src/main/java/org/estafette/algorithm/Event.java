@@ -21,7 +21,9 @@ public sealed interface Event {
    *
    * @param seconds time that the steps took
    * @param delta the pseudo-gradient; the participant owns it
-   * @param overlaps whether the driver has started the next round as an overlapped one, as requested by {@link Effects#train(long, org.estafette.algorithm.train.TrainOrder, org.estafette.algorithm.train.TrainOrder)}
+   * @param overlaps whether the driver has started the next round as an overlapped one, as
+   *     requested by {@link Effects#train(long, org.estafette.algorithm.train.TrainOrder,
+   *     org.estafette.algorithm.train.TrainOrder)}
    */
   record RoundTrained(
       long round, TrainedRound result, double seconds, Lease delta, boolean overlaps, double at)

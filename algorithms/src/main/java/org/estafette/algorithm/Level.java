@@ -4,7 +4,8 @@ package org.estafette.algorithm;
  * The compression of a push.
  *
  * @param bits the bits of each element that it carries
- * @param fragments the number of parts of the model that are sent in turn; 1 if each push carries all
+ * @param fragments the number of parts of the model that are sent in turn; 1 if each push carries
+ *     all
  */
 public record Level(int bits, int fragments) {
   /** No compression. */
@@ -22,7 +23,8 @@ public record Level(int bits, int fragments) {
   }
 
   /**
-   * Whether long rounds use this level. A fragment then holds several steps, of which one bit would lose too much.
+   * Whether long rounds use this level. A fragment then holds several steps, of which one bit would
+   * lose too much.
    */
   public boolean isLong() {
     return fragments > 1 && bits > 1;

@@ -9,9 +9,7 @@ public interface ModelState extends AutoCloseable {
    */
   ModelState hold(boolean withOptimizers);
 
-  /**
-   * Describes the parts of the state for users.
-   */
+  /** Describes the parts of the state for users. */
   String describe();
 
   @Override

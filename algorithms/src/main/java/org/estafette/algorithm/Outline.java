@@ -6,7 +6,8 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.ReadableVector;
 
 /**
- * The summary that a server gets of a push whose values travel in the direct exchange. It suffices to check and weigh the push.
+ * The summary that a server gets of a push whose values travel in the direct exchange. It suffices
+ * to check and weigh the push.
  *
  * @param partition the number of the partition by which the push was cut
  * @param format the number of the format in which it was packed

@@ -4,7 +4,8 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between hosts, which each hold a part of a model. Its holder must pass it on or close it.
+ * A message between hosts, which each hold a part of a model. Its holder must pass it on or close
+ * it.
  *
  * @param head the control data, of at most {@link #MAX_HEAD} bytes
  * @param payload a float32 vector that begins with the message's tensor data; null if it has none

@@ -17,9 +17,7 @@ public record PeerId(int slot) implements Comparable<PeerId> {
   /** The most subservers that a run can have. */
   public static final int MAX_SUBSERVERS = 1000;
 
-  /**
-   * The slots of subservers begin far above those of ordinary workers.
-   */
+  /** The slots of subservers begin far above those of ordinary workers. */
   private static final int FIRST_SUBSERVER = 1 << 28;
 
   /**
@@ -34,9 +32,7 @@ public record PeerId(int slot) implements Comparable<PeerId> {
     return new PeerId(FIRST_SUBSERVER + number);
   }
 
-  /**
-   * The number of this subserver, if it {@link #isSubserver}.
-   */
+  /** The number of this subserver, if it {@link #isSubserver}. */
   public int subserver() {
     return slot - FIRST_SUBSERVER;
   }

@@ -6,12 +6,14 @@ import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker's push: its parameters at the start of the round minus those after its local steps. The server subtracts it.
+ * A worker's push: its parameters at the start of the round minus those after its local steps. The
+ * server subtracts it.
  *
  * @param header {@code version} is the one that the round started from
  * @param delta Δ, shape (d)
  * @param report report on the round
- * @param outline null unless Δ travels in the direct exchange. Only the sender has {@code delta} then, and the server gets {@link Update#NO_TENSOR}
+ * @param outline null unless Δ travels in the direct exchange. Only the sender has {@code delta}
+ *     then, and the server gets {@link Update#NO_TENSOR}
  */
 public record PseudoGradient(
     Header header, Lease delta, RoundReport report, @Nullable Outline outline)
@@ -25,7 +27,8 @@ public record PseudoGradient(
   }
 
   /**
-   * This push in the form for a queue. If it has only an outline, reading its values throws, so that a user's queue cannot mistake the placeholder for Δ.
+   * This push in the form for a queue. If it has only an outline, reading its values throws, so
+   * that a user's queue cannot mistake the placeholder for Δ.
    */
   public PseudoGradient forQueue() {
     return outline == null ? this : with(new Unreadable());
@@ -53,9 +56,7 @@ public record PseudoGradient(
     return outline != null ? outline.squaredNorm() : delta.values().squaredNorm();
   }
 
-  /**
-   * The vector from which the guards sample: Δ, or the sample that its sender has taken.
-   */
+  /** The vector from which the guards sample: Δ, or the sample that its sender has taken. */
   public ReadableVector toSample() {
     return outline != null ? outline.sample() : delta.values();
   }

@@ -17,11 +17,13 @@ public record Pull(Header header, double secondsPerStep, boolean diverged, @Null
    * What a worker with a codec can do.
    *
    * @param adapts whether it sends the bits that the server asks for, once it compresses at all
-   * @param follows whether it has the memory to compress for the sake of long rounds, although its own link is fast
+   * @param follows whether it has the memory to compress for the sake of long rounds, although its
+   *     own link is fast
    * @param mayOverlap false if its machine has no memory for overlapped rounds
    * @param readsSeries whether an answer may be a series of encoded pushes
    * @param direct whether it can exchange directly with other workers
-   * @param initial its initial parameters, if an answer may be a difference from them; otherwise null
+   * @param initial its initial parameters, if an answer may be a difference from them; otherwise
+   *     null
    */
   public record Offer(
       boolean adapts,

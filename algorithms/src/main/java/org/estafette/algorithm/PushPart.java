@@ -5,7 +5,8 @@ package org.estafette.algorithm;
  *
  * @param turn the number of this part; a step is in the model once every part has had its turn
  * @param count the number of parts
- * @param restInTrainer whether the rest is still in the trainer's parameters, which lose it if an overlapped round is abandoned; otherwise the codec has it
+ * @param restInTrainer whether the rest is still in the trainer's parameters, which lose it if an
+ *     overlapped round is abandoned; otherwise the codec has it
  */
 public record PushPart(int turn, int count, boolean restInTrainer) {
   /** The most parts that a model can have. */

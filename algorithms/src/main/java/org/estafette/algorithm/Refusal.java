@@ -40,9 +40,7 @@ public enum Refusal {
   RUN_OVER("the run is over"),
   /** The mailbox policy threw an exception when it was offered the update. */
   MAILBOX_FAILED("the mailbox policy threw an exception"),
-  /**
-   * The sender's steps have not moved the parameters at all.
-   */
+  /** The sender's steps have not moved the parameters at all. */
   ONLY_ZEROS("the update contains only zeros"),
   /** In a run with rewards, the worker has sent invalid answers or claimed wrong rewards. */
   BAD_ANSWERS("the worker's answers or rewards are not valid"),
@@ -88,7 +86,8 @@ public enum Refusal {
   }
 
   /**
-   * Whether the worker's codec must drop its accumulated error. That error may have spoiled the push, would collect all rounds in quarantine, or would deliver an expired round later still.
+   * Whether the worker's codec must drop its accumulated error. That error may have spoiled the
+   * push, would collect all rounds in quarantine, or would deliver an expired round later still.
    */
   public boolean dropsError() {
     return badContent() || this == QUARANTINED || this == EXPIRED;

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param shard data shard
  * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  * @param coverage the parameters that the round trained; the server ignores the rest of the push
- * @param headStart for an overlapped round, the seconds from the previous push until its answer; otherwise 0
+ * @param headStart for an overlapped round, the seconds from the previous push until its answer;
+ *     otherwise 0
  * @param part of the model that the push carries; null if it carries all
  */
 public record RoundReport(

@@ -7,9 +7,7 @@ import java.util.ServiceLoader;
  * offers this as a service.
  */
 public interface SubserverNames {
-  /**
-   * The text before the number in a subserver's name.
-   */
+  /** The text before the number in a subserver's name. */
   String PREFIX =
       ServiceLoader.load(SubserverNames.class, SubserverNames.class.getClassLoader())
               .findFirst()

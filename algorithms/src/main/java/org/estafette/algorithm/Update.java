@@ -13,9 +13,7 @@ import org.estafette.memory.Lease;
  */
 @API(status = API.Status.STABLE)
 public sealed interface Update extends Message permits Update.Conflatable, Update.Contribution {
-  /**
-   * Takes the place of the tensor in an update whose values travel in the direct exchange.
-   */
+  /** Takes the place of the tensor in an update whose values travel in the direct exchange. */
   Lease NO_TENSOR = Lease.unpooled(Float32Vector.allocate(1));
 
   /** Releases the memory of an update that will not be used. */

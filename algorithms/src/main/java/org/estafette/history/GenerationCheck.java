@@ -78,9 +78,7 @@ final class GenerationCheck {
     return !worker(who).to.isEmpty() && worker(who).to.lastKey() < members.lastKey();
   }
 
-  /**
-   * Whether the run had a graph after the last one of the worker in that slot and generation.
-   */
+  /** Whether the run had a graph after the last one of the worker in that slot and generation. */
   boolean wasOutlived(int slot, long generation) {
     return members.getOrDefault(generation, Map.of()).get(slot) instanceof WorkerIncarnation who
         && wasOutlived(who);

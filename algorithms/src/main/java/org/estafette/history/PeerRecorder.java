@@ -26,9 +26,7 @@ public final class PeerRecorder implements HistoryListener {
   public interface Sink {
     void add(PeerEvent event);
 
-    /**
-     * Takes an event with the message's vector, which is only valid during the call.
-     */
+    /** Takes an event with the message's vector, which is only valid during the call. */
     default void add(PeerEvent.Sent event, Lease values) {
       add(event);
     }

@@ -224,9 +224,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
             * slowness;
   }
 
-  /**
-   * Moves the end of a round if a part has been held up since it began, and returns true if so.
-   */
+  /** Moves the end of a round if a part has been held up since it began, and returns true if so. */
   boolean postpone(ScheduledEvent.Trained t) {
     if (!(setup().stepTime() instanceof DividedTime time)) {
       return false;

@@ -72,9 +72,7 @@ public record SimulationPlan(
       return speed(slot, workers.size() - (firstBeside ? 1 : 0));
     }
 
-    /**
-     * Like {@link #toServerAndBack}, if no other worker uses the coordinator's line.
-     */
+    /** Like {@link #toServerAndBack}, if no other worker uses the coordinator's line. */
     public double alone(int slot) {
       return speed(slot, 1);
     }

@@ -9,7 +9,8 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a simulation between two events. Resuming from it gives the same bits as an uninterrupted run.
+ * A snapshot of a simulation between two events. Resuming from it gives the same bits as an
+ * uninterrupted run.
  *
  * @param now virtual seconds
  * @param sequence events scheduled so far

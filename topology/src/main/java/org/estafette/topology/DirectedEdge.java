@@ -1,8 +1,6 @@
 package org.estafette.topology;
 
-/**
- * A directed edge.
- */
+/** A directed edge. */
 public record DirectedEdge(int from, int to) {
   public DirectedEdge {
     if (from < 0 || to < 0 || from == to) {

@@ -13,16 +13,12 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The packed formats that {@link AutoProvider} writes, numbered alike on all machines.
- */
+/** The packed formats that {@link AutoProvider} writes, numbered alike on all machines. */
 public final class AutoFormats {
 
   private final List<Format> all = new ArrayList<>();
 
-  /**
-   * A compression level, and one of its fragments.
-   */
+  /** A compression level, and one of its fragments. */
   public static final class Format {
     private final int number;
     private final Level level;
@@ -42,9 +38,7 @@ public final class AutoFormats {
       return number;
     }
 
-    /**
-     * The number of the fragment; 0 if the format carries the whole model.
-     */
+    /** The number of the fragment; 0 if the format carries the whole model. */
     public int turn() {
       return turn;
     }
@@ -130,16 +124,12 @@ public final class AutoFormats {
     return number >= 0 && number < all.size();
   }
 
-  /**
-   * The format with the fewest bytes.
-   */
+  /** The format with the fewest bytes. */
   public Format smallest() {
     return all.getLast();
   }
 
-  /**
-   * The format of a tensor; null if it is packed in none of these.
-   */
+  /** The format of a tensor; null if it is packed in none of these. */
   public @Nullable Format of(Lease tensor) {
     List<PackedVector> terms = EncodedVector.packed(tensor);
     return all.stream()

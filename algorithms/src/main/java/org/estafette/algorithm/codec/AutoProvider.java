@@ -20,11 +20,18 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compresses as much as a worker's link needs: the first of float32, 8 bits, 2 bits, 1 bit and fragments with which a push and its answer take at most a tenth of the round. Fast links therefore carry uncompressed pushes. The driver measures the link.
+ * Compresses as much as a worker's link needs: the first of float32, 8 bits, 2 bits, 1 bit and
+ * fragments with which a push and its answer take at most a tenth of the round. Fast links
+ * therefore carry uncompressed pushes. The driver measures the link.
  *
- * <p>An exchange may take most of a step instead in two cases. The first is a worker that overlaps, which merges the answer only after that step anyway. The second is the last level before fragments, because fragments hold most of a push back for several rounds, which costs more than such a wait.
+ * <p>An exchange may take most of a step instead in two cases. The first is a worker that overlaps,
+ * which merges the answer only after that step anyway. The second is the last level before
+ * fragments, because fragments hold most of a push back for several rounds, which costs more than
+ * such a wait.
  *
- * <p>That rule holds until the server's scheduler has measured the exchanges, and names a {@link Level}. The worker then only decides whether to begin compressing, since only the worker can tell a slow link from slow copies. It also begins if the run takes long rounds.
+ * <p>That rule holds until the server's scheduler has measured the exchanges, and names a {@link
+ * Level}. The worker then only decides whether to begin compressing, since only the worker can tell
+ * a slow link from slow copies. It also begins if the run takes long rounds.
  */
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
@@ -56,7 +63,8 @@ public final class AutoProvider implements CodecProvider {
   private static final double SHARE_OF_ROUND = 0.1;
 
   /**
-   * The share of a step that a transfer may take. The rest is for latency, encoding, and steps that are shorter than the last.
+   * The share of a step that a transfer may take. The rest is for latency, encoding, and steps that
+   * are shorter than the last.
    */
   private static final double SHARE_OF_STEP = 0.7;
 
@@ -79,9 +87,7 @@ public final class AutoProvider implements CodecProvider {
     return level.fragments() > 1 ? FRAGMENTS : Objects.requireNonNull(WHOLE.get(level.bits()));
   }
 
-  /**
-   * Creates the codec of a level, for use with error feedback.
-   */
+  /** Creates the codec of a level, for use with error feedback. */
   static PushCodec codec(Level level, Request request) {
     CodecProvider provider = provider(level);
     Request own =
@@ -191,9 +197,7 @@ public final class AutoProvider implements CodecProvider {
       return 2 * bytes / bytesPerSecond <= Math.max(SHARE_OF_ROUND * seconds, ofStep);
     }
 
-    /**
-     * The level that the worker takes while the server has named none.
-     */
+    /** The level that the worker takes while the server has named none. */
     private Level ownChoice() {
       return Stream.of(FINEST, new Level(2, 1), ONE_BIT)
           .filter(level -> fitsLink(of(level).maxBytes(), overlaps || level.equals(ONE_BIT)))

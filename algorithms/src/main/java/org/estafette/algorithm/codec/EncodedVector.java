@@ -16,22 +16,20 @@ import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leased vector together with its encoded bytes. Guards, histories, outer optimizers and the simulator see the vector as the receiver will decode it; only the transport uses the bytes.
+ * A leased vector together with its encoded bytes. Guards, histories, outer optimizers and the
+ * simulator see the vector as the receiver will decode it; only the transport uses the bytes.
  *
- * <p>With the built-in quantizers, it holds only the bytes until {@link #vector} is called. A caller that works with {@link #packed} saves a pass over the model and a copy.
+ * <p>With the built-in quantizers, it holds only the bytes until {@link #vector} is called. A
+ * caller that works with {@link #packed} saves a pass over the model and a copy.
  */
 public final class EncodedVector implements Lease {
   private final AtomicInteger holders = new AtomicInteger(1);
   private @Nullable Lease vector;
 
-  /**
-   * The packed vectors whose sum this is; empty once it is decoded.
-   */
+  /** The packed vectors whose sum this is; empty once it is decoded. */
   private List<PackedVector> terms = List.of();
 
-  /**
-   * Provides the vector to decode into; null if this must keep its own vector.
-   */
+  /** Provides the vector to decode into; null if this must keep its own vector. */
   private final @Nullable Supplier<Lease> leases;
 
   /** The memory of the terms. */
@@ -54,12 +52,11 @@ public final class EncodedVector implements Lease {
    * @param encoding codec and version that wrote them
    * @param memory holds them from its start
    * @param bytes the length of the encoding
-   * @param base 0 if they encode the whole vector; in an answer, the sequence number of the earlier answer from whose parameters they encode the difference, or −1 for the initial parameters
+   * @param base 0 if they encode the whole vector; in an answer, the sequence number of the earlier
+   *     answer from whose parameters they encode the difference, or −1 for the initial parameters
    */
   public record Payload(Encoding encoding, Lease memory, long bytes, long base) {
-    /**
-     * Retains the bytes for another holder, with {@code from} as their base.
-     */
+    /** Retains the bytes for another holder, with {@code from} as their base. */
     public Payload retain(long from) {
       return new Payload(encoding, memory.retain(), bytes, from);
     }
@@ -74,9 +71,7 @@ public final class EncodedVector implements Lease {
     this(vector, null, null);
   }
 
-  /**
-   * Takes over the lease and the payload.
-   */
+  /** Takes over the lease and the payload. */
   public EncodedVector(Lease vector, Payload payload) {
     this(vector);
     setPayload(payload);
@@ -111,9 +106,7 @@ public final class EncodedVector implements Lease {
     return packed;
   }
 
-  /**
-   * A placeholder for a push that went into the direct exchange in that format.
-   */
+  /** A placeholder for a push that went into the direct exchange in that format. */
   public static EncodedVector elsewhere(AutoFormats.Format format) {
     EncodedVector absent = arrived(Update.NO_TENSOR, format.encoding());
     absent.carries(format.blocks(), format.level().bits());
@@ -162,9 +155,7 @@ public final class EncodedVector implements Lease {
     return List.of();
   }
 
-  /**
-   * The lease that {@link #pack} releases; null if this keeps its vector.
-   */
+  /** The lease that {@link #pack} releases; null if this keeps its vector. */
   synchronized @Nullable Lease source() {
     return leases == null ? null : vector;
   }

@@ -10,21 +10,31 @@ import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Error feedback around a contractive codec C (arXiv 1809.07599): what an encoding leaves out of a push Δ is added to the next one.
+ * Error feedback around a contractive codec C (arXiv 1809.07599): what an encoding leaves out of a
+ * push Δ is added to the next one.
  *
  * <pre>
  * w = e + Δ;  sent: C(w);  e ← w − C(w)
  * </pre>
  *
- * The worker starts its next round from the server's parameters minus its unsent error, x − e, so that gradients are evaluated at the point it has actually reached (step-ahead error feedback, arXiv 2008.05823). With a codec that sends the parts of the model in turn, this is Streaming DiLoCo: a part that is not exchanged stays as the worker left it.
+ * The worker starts its next round from the server's parameters minus its unsent error, x − e, so
+ * that gradients are evaluated at the point it has actually reached (step-ahead error feedback,
+ * arXiv 2008.05823). With a codec that sends the parts of the model in turn, this is Streaming
+ * DiLoCo: a part that is not exchanged stays as the worker left it.
  *
- * <p>The whole error can be flushed periodically, in 8 bits. The workers' individual errors are then replaced by their mean in the model, which matters if their data differ (error averaging in the same paper).
+ * <p>The whole error can be flushed periodically, in 8 bits. The workers' individual errors are
+ * then replaced by their mean in the model, which matters if their data differ (error averaging in
+ * the same paper).
  *
  * <p>If a push must be whole, a codec that leaves parameters out is replaced by the 1-bit codec.
  *
- * <p>A push that had no effect goes back into e. So the parameters x and the weighted errors of all workers always add up to what they would be without the codec.
+ * <p>A push that had no effect goes back into e. So the parameters x and the weighted errors of all
+ * workers always add up to what they would be without the codec.
  *
- * <p>A worker steps ahead by {@code exchange.step-ahead} times its error. Tuning takes 1/√K for K workers, but at least 0.5, because part of the error is noise that the other workers cancel. In long rounds it steps ahead in full. The error is discarded, since it may be the cause, if training diverges or a push is refused as damaged, expired or in quarantine.
+ * <p>A worker steps ahead by {@code exchange.step-ahead} times its error. Tuning takes 1/√K for K
+ * workers, but at least 0.5, because part of the error is noise that the other workers cancel. In
+ * long rounds it steps ahead in full. The error is discarded, since it may be the cause, if
+ * training diverges or a push is refused as damaged, expired or in quarantine.
  */
 final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
   /** Name of the error buffer among the codec's vectors. */
@@ -35,7 +45,8 @@ final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
   private static final CodecProvider WHOLE_CODEC = new OneBitProvider();
 
   /**
-   * A codec with less than a bit per parameter is assumed to need so many pushes to deliver a whole step. The default top-k sends one element in 32.
+   * A codec with less than a bit per parameter is assumed to need so many pushes to deliver a whole
+   * step. The default top-k sends one element in 32.
    */
   private static final int SPARSE_TURNS = 32;
 

@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param error the buffer of the error feedback; null for none
  */
 record Packing(MemorySegment header, Blocks blocks, int bits, @Nullable Float32Vector error) {
-  /**
-   * A codec that may offer a packing for its next vector.
-   */
+  /** A codec that may offer a packing for its next vector. */
   interface Source {
     /** Null if the next vector needs {@link PushCodec#encode}. */
     @Nullable Packing packing();
@@ -25,9 +23,7 @@ record Packing(MemorySegment header, Blocks blocks, int bits, @Nullable Float32V
     this(MemorySegment.NULL, blocks, bits, null);
   }
 
-  /**
-   * The packing of a codec's next vector; null if it offers none.
-   */
+  /** The packing of a codec's next vector; null if it offers none. */
   static @Nullable Packing of(PushCodec codec) {
     return codec instanceof Source source ? source.packing() : null;
   }

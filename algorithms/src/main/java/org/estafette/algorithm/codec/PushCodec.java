@@ -60,12 +60,14 @@ public interface PushCodec extends PushPreparation {
   default void link(double bytesPerSecond) {}
 
   /**
-   * The bits per parameter that the server asks for in the next push; 0 if it leaves that to the worker. Does nothing by default.
+   * The bits per parameter that the server asks for in the next push; 0 if it leaves that to the
+   * worker. Does nothing by default.
    */
   default void bits(double chosen) {}
 
   /**
-   * False if the next push is known to be sent unencoded, so that {@link #encode} is not called and no memory is needed for its bytes. Until {@link #link} is called, the link counts as fast.
+   * False if the next push is known to be sent unencoded, so that {@link #encode} is not called and
+   * no memory is needed for its bytes. Until {@link #link} is called, the link counts as fast.
    */
   default boolean encodesNext() {
     return true;

@@ -45,7 +45,8 @@ public final class PushDecoder {
   }
 
   /**
-   * The packed vectors whose sum the bytes encode, if {@link #canView} holds. Throws what {@link CodecProvider#decode} throws. Any thread may call this.
+   * The packed vectors whose sum the bytes encode, if {@link #canView} holds. Throws what {@link
+   * CodecProvider#decode} throws. Any thread may call this.
    */
   public List<PackedVector> view(Encoding encoding, MemorySegment bytes) {
     return encoding.equals(Series.ENCODING)

@@ -56,9 +56,7 @@ public final class PushEncoder implements PushPreparation {
   private boolean agreed = true;
   private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
-  /**
-   * Whether the worker is about to stop, so that its next push must be whole.
-   */
+  /** Whether the worker is about to stop, so that its next push must be whole. */
   private boolean stopping;
 
   private boolean holdsBack;
@@ -134,9 +132,7 @@ public final class PushEncoder implements PushPreparation {
         feedback || provider.createForAnswers(request).isPresent());
   }
 
-  /**
-   * An encoder of answers like this one, for a worker that sends fragments at that level.
-   */
+  /** An encoder of answers like this one, for a worker that sends fragments at that level. */
   public PushEncoder withFragments(Level level) {
     return new PushEncoder(provider, FragmentsProvider.codec(request, level), request);
   }
@@ -145,9 +141,7 @@ public final class PushEncoder implements PushPreparation {
     return encoding.equals(other.encoding) && Objects.equals(fragments(), other.fragments());
   }
 
-  /**
-   * The level of the fragments that this encoder always sends; null for another kind of codec.
-   */
+  /** The level of the fragments that this encoder always sends; null for another kind of codec. */
   public @Nullable Level fragments() {
     return FragmentsProvider.levelOf(codec);
   }
@@ -277,16 +271,12 @@ public final class PushEncoder implements PushPreparation {
     return holdsBack && codec instanceof PartialCodec partial ? partial.part() : null;
   }
 
-  /**
-   * Whether the codec sends the bits that the server asks for.
-   */
+  /** Whether the codec sends the bits that the server asks for. */
   public boolean adapts() {
     return provider instanceof AutoProvider;
   }
 
-  /**
-   * The bandwidth last given to {@link #link}; infinite before that.
-   */
+  /** The bandwidth last given to {@link #link}; infinite before that. */
   public synchronized double bytesPerSecond() {
     return bytesPerSecond;
   }
@@ -498,7 +488,8 @@ public final class PushEncoder implements PushPreparation {
   }
 
   /**
-   * Adds a share of one {@linkplain Blocks#slice slice} of an applied push to the error, because that slice never reached the model.
+   * Adds a share of one {@linkplain Blocks#slice slice} of an applied push to the error, because
+   * that slice never reached the model.
    */
   public synchronized void takeBack(PackedVector push, int slice, int slices, double share) {
     if (codec.memory().get(ErrorFeedback.ERROR) instanceof Float32Vector error) {

@@ -29,7 +29,8 @@ abstract class QuantizedProvider implements PackedProvider {
   }
 
   /**
-   * The quantizer is not a field, because it loads the Vector API, and every command creates all providers.
+   * The quantizer is not a field, because it loads the Vector API, and every command creates all
+   * providers.
    */
   private BlockQuantizer grid() {
     return BlockQuantizer.of(bits);

@@ -12,7 +12,9 @@ import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several encoded differences in one answer, for a worker that has missed some answers and adds them in order. Each entry has the length of its encoding's name, that name, its own length, and its bytes.
+ * Several encoded differences in one answer, for a worker that has missed some answers and adds
+ * them in order. Each entry has the length of its encoding's name, that name, its own length, and
+ * its bytes.
  */
 public final class Series {
   /** Only for a worker whose pull offers to read it. */
@@ -55,7 +57,8 @@ public final class Series {
    * Reads a series.
    *
    * @param view reads one difference; null if it cannot
-   * @throws IllegalArgumentException if it is damaged; a wrong length may throw {@link IndexOutOfBoundsException} instead
+   * @throws IllegalArgumentException if it is damaged; a wrong length may throw {@link
+   *     IndexOutOfBoundsException} instead
    */
   static List<PackedVector> read(
       MemorySegment from, BiFunction<Encoding, MemorySegment, @Nullable PackedVector> view) {

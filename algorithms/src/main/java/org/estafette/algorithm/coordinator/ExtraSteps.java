@@ -4,16 +4,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts the steps that workers take on data of their own, in a run that must still train on all of the shared samples. Such a round holds shared samples like any other, and returns them at its end.
+ * Counts the steps that workers take on data of their own, in a run that must still train on all of
+ * the shared samples. Such a round holds shared samples like any other, and returns them at its
+ * end.
  *
- * <p>Each worker's own data gets about as many steps as the shared data, spread over the run. Without that limit, a fast worker would repeat its data for as long as a slow one needs for the shared data.
+ * <p>Each worker's own data gets about as many steps as the shared data, spread over the run.
+ * Without that limit, a fast worker would repeat its data for as long as a slow one needs for the
+ * shared data.
  */
 final class ExtraSteps {
   private final int batch;
 
-  /**
-   * By slot, the next step in the worker's own data.
-   */
+  /** By slot, the next step in the worker's own data. */
   private final Map<Integer, Long> places = new HashMap<>();
 
   /**
@@ -24,7 +26,8 @@ final class ExtraSteps {
   }
 
   /**
-   * The next step in the worker's own data. A worker begins at the run's position, so that it has nothing to catch up on, and repeats nothing after a resume.
+   * The next step in the worker's own data. A worker begins at the run's position, so that it has
+   * nothing to catch up on, and repeats nothing after a resume.
    *
    * @param done the run's samples that are in the model
    */
@@ -32,9 +35,7 @@ final class ExtraSteps {
     return places.computeIfAbsent(slot, _ -> done / batch);
   }
 
-  /**
-   * Whether the worker must wait for the shared data to catch up.
-   */
+  /** Whether the worker must wait for the shared data to catch up. */
   boolean isAhead(int slot, long done) {
     return next(slot, done) > done / batch;
   }

@@ -7,7 +7,8 @@ import java.util.Set;
 import org.estafette.algorithm.PeerId;
 
 /**
- * For each worker of a {@link RunCoordinator}: whether it has data of its own, and can split a batch.
+ * For each worker of a {@link RunCoordinator}: whether it has data of its own, and can split a
+ * batch.
  */
 public final class Members {
   private final Set<PeerId> withOwnData = new HashSet<>();
@@ -31,9 +32,7 @@ public final class Members {
     parts(worker, divides ? Integer.MAX_VALUE : 1);
   }
 
-  /**
-   * Records into how many parts a worker can divide a batch. A script says so after joining.
-   */
+  /** Records into how many parts a worker can divide a batch. A script says so after joining. */
   public void parts(PeerId worker, int most) {
     parts.put(worker, most);
   }
@@ -52,9 +51,7 @@ public final class Members {
     return withOwnData.contains(worker);
   }
 
-  /**
-   * Sets whether steps on a worker's own data are extra, or count towards the run's length.
-   */
+  /** Sets whether steps on a worker's own data are extra, or count towards the run's length. */
   public void extraSteps(boolean extra) {
     extraSteps = extra;
   }
@@ -64,9 +61,7 @@ public final class Members {
     return extraSteps && hasOwnData(worker);
   }
 
-  /**
-   * Whether any worker takes extra steps. Speed alone then does not say whom the run needs.
-   */
+  /** Whether any worker takes extra steps. Speed alone then does not say whom the run needs. */
   public boolean anyTakesExtraSteps() {
     return extraSteps && !withOwnData.isEmpty();
   }

@@ -18,9 +18,12 @@ import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits a run's workers, assigns its samples, and says when it is over. Each sample is unassigned, held by a worker, or done, and the run is over when all are done.
+ * Admits a run's workers, assigns its samples, and says when it is over. Each sample is unassigned,
+ * held by a worker, or done, and the run is over when all are done.
  *
- * <p>The coordinator does not know how updates travel. A server asks it for a round whenever it answers a push, and peers are assigned a few rounds in advance. Both {@link #withdraw} the steps that were counted but will never reach the model, which are then assigned again.
+ * <p>The coordinator does not know how updates travel. A server asks it for a round whenever it
+ * answers a push, and peers are assigned a few rounds in advance. Both {@link #withdraw} the steps
+ * that were counted but will never reach the model, which are then assigned again.
  */
 public final class RunCoordinator {
   private final Members members = new Members();
@@ -29,9 +32,7 @@ public final class RunCoordinator {
   private final @Nullable SampleLedger ledger;
   private final ExtraSteps extra;
 
-  /**
-   * By shard, the first samples of the batches that {@link #completeBatch} has reopened.
-   */
+  /** By shard, the first samples of the batches that {@link #completeBatch} has reopened. */
   private final Map<Integer, SortedSet<Long>> completedBatches = new HashMap<>();
 
   /** The length of the run. */
@@ -49,7 +50,8 @@ public final class RunCoordinator {
 
   /**
    * @param batches the length of the run
-   * @param ledger the ledger of the shared data; null if each worker goes through a shard of its own, so that samples are only counted
+   * @param ledger the ledger of the shared data; null if each worker goes through a shard of its
+   *     own, so that samples are only counted
    */
   public RunCoordinator(BatchSize batchSize, long batches, @Nullable SampleLedger ledger) {
     this.batchSize = batchSize;
@@ -59,9 +61,7 @@ public final class RunCoordinator {
     this.runSamples = samplesOf(batches);
   }
 
-  /**
-   * Converts batches to samples without overflow, since a run may have no limit.
-   */
+  /** Converts batches to samples without overflow, since a run may have no limit. */
   private long samplesOf(long batches) {
     return Math.min(batches, Long.MAX_VALUE / batch) * batch;
   }
@@ -85,19 +85,14 @@ public final class RunCoordinator {
     return Objects.requireNonNull(ledger);
   }
 
-
-  /**
-   * Which of the shared samples the worker may get.
-   */
+  /** Which of the shared samples the worker may get. */
   public Choice choice(PeerId worker, boolean onlyFresh) {
     // After the run was shortened, returned samples may lie beyond its end.
     long end = Math.max(totalSamples(), ledger().shards() == 1 ? ledger().fresh(0) : 0);
     return new Choice(end, !members.divides(worker), onlyFresh);
   }
 
-  /**
-   * Cuts the work down to the samples that the run has left.
-   */
+  /** Cuts the work down to the samples that the run has left. */
   public Work limit(PeerId worker, Work work) {
     long left = unassignedSamples();
     int ofStep =
@@ -120,23 +115,17 @@ public final class RunCoordinator {
     return samples;
   }
 
-  /**
-   * Records samples that a worker has got without {@link #assign}.
-   */
+  /** Records samples that a worker has got without {@link #assign}. */
   public void hold(Samples samples) {
     heldSamples += samples.count();
   }
 
-  /**
-   * Records that a worker no longer holds samples, which another worker still has.
-   */
+  /** Records that a worker no longer holds samples, which another worker still has. */
   public void release(Samples samples) {
     heldSamples -= samples.count();
   }
 
-  /**
-   * Forgets which samples the workers hold, before a saved state calls {@link #hold} again.
-   */
+  /** Forgets which samples the workers hold, before a saved state calls {@link #hold} again. */
   public void releaseAll() {
     heldSamples = 0;
   }
@@ -154,7 +143,8 @@ public final class RunCoordinator {
   }
 
   /**
-   * Counts the first {@code steps} of a round, and takes the other samples back. It takes all of them back if the worker has trained on its own data in their place.
+   * Counts the first {@code steps} of a round, and takes the other samples back. It takes all of
+   * them back if the worker has trained on its own data in their place.
    *
    * @return the samples that count
    */
@@ -208,20 +198,15 @@ public final class RunCoordinator {
     doneSamples -= ledger().completeBatch(shard);
   }
 
-  /**
-   * Whether a worker with extra steps must wait for the shared data to catch up.
-   */
+  /** Whether a worker with extra steps must wait for the shared data to catch up. */
   public boolean isAhead(PeerId worker) {
     return members.takesExtraSteps(worker) && extra.isAhead(worker.slot(), doneSamples);
   }
 
-  /**
-   * The next step in the own data of a worker with extra steps.
-   */
+  /** The next step in the own data of a worker with extra steps. */
   public long nextExtraStep(PeerId worker) {
     return extra.next(worker.slot(), doneSamples);
   }
-
 
   /** The steps that are in the model, whatever their size. */
   public long stepsDone() {
@@ -243,9 +228,7 @@ public final class RunCoordinator {
     return Math.min(runSamples, loopSamples);
   }
 
-  /**
-   * {@link #totalSamples} in batches.
-   */
+  /** {@link #totalSamples} in batches. */
   public long total() {
     return Math.ceilDiv(totalSamples(), batch);
   }
@@ -260,16 +243,12 @@ public final class RunCoordinator {
     return doneSamples + heldSamples;
   }
 
-  /**
-   * The samples that are neither done nor held by a worker.
-   */
+  /** The samples that are neither done nor held by a worker. */
   public long unassignedSamples() {
     return totalSamples() - assignedSamples();
   }
 
-  /**
-   * {@link #unassignedSamples} in batches.
-   */
+  /** {@link #unassignedSamples} in batches. */
   public long unassigned() {
     return Math.ceilDiv(unassignedSamples(), batch);
   }
@@ -279,10 +258,7 @@ public final class RunCoordinator {
     return unassignedSamples() > 0;
   }
 
-
-  /**
-   * Whether all samples are done, at least until a script opens its next loop.
-   */
+  /** Whether all samples are done, at least until a script opens its next loop. */
   public boolean exhausted() {
     return doneSamples >= totalSamples();
   }
@@ -314,18 +290,13 @@ public final class RunCoordinator {
     cutShort = true;
   }
 
-  /**
-   * Begins a loop of the users' scripts, and skips the samples that earlier loops have left.
-   */
+  /** Begins a loop of the users' scripts, and skips the samples that earlier loops have left. */
   public void open(Loop loop) {
     doneSamples += ledger().open(loop);
     loopSamples = samplesOf(ledger().loop().end());
   }
 
-
-  /**
-   * The sample count for a checkpoint; 0 if it follows from the steps and these tokens.
-   */
+  /** The sample count for a checkpoint; 0 if it follows from the steps and these tokens. */
   public long samplesToSave(long tokens) {
     return doneSamples == batchSize.samplesIn(doneSteps, tokens, 0) ? 0 : doneSamples;
   }

@@ -85,6 +85,10 @@ public record Curriculum(
           Range.aboveUpTo(0, 1),
           "Part of the span after which all data is used.");
 
+  private static MethodInfo info(String name, String summary) {
+    return MethodInfo.of(name, summary, SCORE, PACING, SPAN, START, FULL_AT);
+  }
+
   private static Curriculum of(boolean reversed, OptionValues v) {
     return new Curriculum(
         reversed, v.get(SCORE), v.get(PACING), v.get(SPAN), v.get(START), v.get(FULL_AT));
@@ -94,14 +98,7 @@ public record Curriculum(
   public static final class Provider implements DataOrderProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of(
-          "curriculum",
-          "The samples with the lowest loss first.",
-          SCORE,
-          PACING,
-          SPAN,
-          START,
-          FULL_AT);
+      return info("curriculum", "The samples with the lowest loss first.");
     }
 
     @Override
@@ -114,14 +111,7 @@ public record Curriculum(
   public static final class ReversedProvider implements DataOrderProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of(
-          "anti-curriculum",
-          "The samples with the highest loss first.",
-          SCORE,
-          PACING,
-          SPAN,
-          START,
-          FULL_AT);
+      return info("anti-curriculum", "The samples with the highest loss first.");
     }
 
     @Override

@@ -13,9 +13,7 @@ public interface TracedData {
    */
   String contentDigest();
 
-  /**
-   * A checksum like {@link #contentDigest} of the training data alone.
-   */
+  /** A checksum like {@link #contentDigest} of the training data alone. */
   default String trainingDigest() {
     return "";
   }

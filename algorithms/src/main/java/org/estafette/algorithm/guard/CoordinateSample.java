@@ -8,6 +8,8 @@ import org.estafette.memory.ReadableVector;
  * with a standard error of about 1/√n.
  */
 public final class CoordinateSample {
+  private static final int OF_DIRECTIONS = 4096;
+
   private final long[] coordinates;
 
   /**
@@ -33,11 +35,9 @@ public final class CoordinateSample {
     return coordinates.length;
   }
 
-  /**
-   * The sample by which the guards compare the directions of pushes.
-   */
+  /** The sample by which the guards compare the directions of pushes. */
   public static CoordinateSample ofDirections(long length, long seed) {
-    return DirectionHistory.sample(length, seed);
+    return new CoordinateSample(length, OF_DIRECTIONS, seed);
   }
 
   /**

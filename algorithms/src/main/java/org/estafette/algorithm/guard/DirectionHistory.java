@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * of them ({@link #nearest}): two aligned workers may simply have similar data.
  */
 final class DirectionHistory {
-  /** Number of coordinates sampled. */
-  private static final int SAMPLE = 4096;
-
   /** Weight of the newest push. */
   private static final double NEWEST_WEIGHT = 1.0 / 16;
 
@@ -38,9 +35,7 @@ final class DirectionHistory {
   private final double[] push;
   private final double[] sum;
 
-  /**
-   * By slot; null for a worker that has not pushed.
-   */
+  /** By slot; null for a worker that has not pushed. */
   private @Nullable Mean[] means = new Mean[8];
 
   private int summed;
@@ -63,7 +58,7 @@ final class DirectionHistory {
   }
 
   DirectionHistory(long length, long seed) {
-    sample = sample(length, seed);
+    sample = CoordinateSample.ofDirections(length, seed);
     push = new double[sample.size()];
     sum = new double[sample.size()];
   }
@@ -203,9 +198,5 @@ final class DirectionHistory {
   /** Mean pairwise cosine of the others; NaN with fewer than two. */
   double agreement() {
     return agreement;
-  }
-
-  static CoordinateSample sample(long length, long seed) {
-    return new CoordinateSample(length, SAMPLE, seed);
   }
 }

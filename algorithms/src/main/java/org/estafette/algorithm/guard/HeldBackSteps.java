@@ -14,9 +14,7 @@ public final class HeldBackSteps {
 
   private final Map<PeerId, Double> heldBack = new HashMap<>();
 
-  /**
-   * The held-back steps that are assumed for a worker that has not pushed to this server.
-   */
+  /** The held-back steps that are assumed for a worker that has not pushed to this server. */
   private double initial;
 
   /** Records a push, and returns its own steps plus those that earlier pushes may have left. */
@@ -27,7 +25,8 @@ public final class HeldBackSteps {
   }
 
   /**
-   * Assumes that each worker holds back as much as the longest saved round, since workers keep their errors when the server is replaced.
+   * Assumes that each worker holds back as much as the longest saved round, since workers keep
+   * their errors when the server is replaced.
    */
   public void restore(GuardState state) {
     heldBack.clear();

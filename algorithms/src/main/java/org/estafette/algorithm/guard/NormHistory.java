@@ -36,7 +36,9 @@ public final class NormHistory {
   private static final int MIN_PUSHES = 4;
 
   /**
-   * The share of the norm factor that applies with rewards. By default that allows 10 times the learning rate, which is Adam's longest step at β₂ = 0.99, taken for a gradient after many tiny ones.
+   * The share of the norm factor that applies with rewards. By default that allows 10 times the
+   * learning rate, which is Adam's longest step at β₂ = 0.99, taken for a gradient after many tiny
+   * ones.
    */
   private static final double SHARE_WITH_REWARDS = 1.0 / 3;
 
@@ -48,17 +50,13 @@ public final class NormHistory {
   private final TypicalNorm perRate;
   private final WorkerNorms byWorker = new WorkerNorms();
 
-  /**
-   * By slot, how many times too large the worker's latest push was, since the last usual push.
-   */
+  /** By slot, how many times too large the worker's latest push was, since the last usual push. */
   private final Map<Integer, Double> excess = new HashMap<>();
 
   /** The excess up to which the limit may be raised; 0 for none. */
   private double granted;
 
-  /**
-   * While at least so many workers exceed the limit, it stays raised although others pass.
-   */
+  /** While at least so many workers exceed the limit, it stays raised although others pass. */
   private int majority = Integer.MAX_VALUE;
 
   private int inARow;
@@ -149,9 +147,7 @@ public final class NormHistory {
     }
   }
 
-  /**
-   * Whether the slots include all live workers, and all whose pushes may be in the history.
-   */
+  /** Whether the slots include all live workers, and all whose pushes may be in the history. */
   private boolean areAll(Set<Integer> slots, Voters voters) {
     return slots.containsAll(voters.live())
         && window.stream()
@@ -211,15 +207,14 @@ public final class NormHistory {
     return push.norm() <= share * fullSteps * push.rate() * unitNorm;
   }
 
-  /**
-   * Whether an acceptable push is far below the limit, as those of a healthy worker are.
-   */
+  /** Whether an acceptable push is far below the limit, as those of a healthy worker are. */
   public boolean isUsual(PushSize push) {
     return isOrdinary(push) || !(push.norm() > Outliers.LONG * limit(push) / plan.normFactor());
   }
 
   /**
-   * Whether the limit follows from the learning rate, because earlier pushes are few, or most of them may have had hardly any gradient.
+   * Whether the limit follows from the learning rate, because earlier pushes are few, or most of
+   * them may have had hardly any gradient.
    */
   private boolean limitsByRate(PushSize push) {
     GuardPlan.Rewards rewards = plan.rewards();
@@ -245,7 +240,8 @@ public final class NormHistory {
   /**
    * Why a push is too large; null if it is acceptable.
    *
-   * @param current supplies the parameters, which may cost work, and so is called only if they are needed
+   * @param current supplies the parameters, which may cost work, and so is called only if they are
+   *     needed
    */
   public @Nullable String tooLarge(PushSize push, Supplier<FlatVector> current) {
     double limit = limit(push);

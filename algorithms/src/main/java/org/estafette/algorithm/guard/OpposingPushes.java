@@ -50,9 +50,7 @@ public final class OpposingPushes {
     /** The previous push, normalized. */
     final double[] previous;
 
-    /**
-     * The running mean of its squared cosines.
-     */
+    /** The running mean of its squared cosines. */
     double meanSquare;
 
     // The sum of about its last hundred cosines, and the variance that chance would give that sum.
@@ -114,7 +112,8 @@ public final class OpposingPushes {
   /**
    * For pushes of {@code length} elements.
    *
-   * @param ofCoordinator selects the coordinator's own workers, which are believed where there is no majority
+   * @param ofCoordinator selects the coordinator's own workers, which are believed where there is
+   *     no majority
    */
   public OpposingPushes(long length, long seed, IntPredicate ofCoordinator) {
     this.ofCoordinator = ofCoordinator;
@@ -150,9 +149,12 @@ public final class OpposingPushes {
   }
 
   /**
-   * Records a checked push as accepted. The worker's later pushes are refused only if the others agree among themselves, or if the only other worker is the coordinator's, since an honest worker also opposes a faulty one.
+   * Records a checked push as accepted. The worker's later pushes are refused only if the others
+   * agree among themselves, or if the only other worker is the coordinator's, since an honest
+   * worker also opposes a faulty one.
    *
-   * @return a change of the outlier mark, which replaces refusals if there are only two workers; null for none
+   * @return a change of the outlier mark, which replaces refusals if there are only two workers;
+   *     null for none
    */
   public Outliers.@Nullable Finding accepted(int slot, ReadableVector delta) {
     Worker worker = Objects.requireNonNull(workers.get(slot));
@@ -215,7 +217,8 @@ public final class OpposingPushes {
   }
 
   /**
-   * Removes a worker from the comparison, and restarts the others' tests, whose evidence may only be that they opposed this worker.
+   * Removes a worker from the comparison, and restarts the others' tests, whose evidence may only
+   * be that they opposed this worker.
    */
   private void withdraw(int slot) {
     directions.forget(slot);

@@ -60,9 +60,7 @@ public final class Outliers {
   /** Number of live workers that have pushed. */
   private int present;
 
-  /**
-   * The number of live workers whose newest push had an unusual norm.
-   */
+  /** The number of live workers whose newest push had an unusual norm. */
   private int oddNow;
 
   private static final class Worker {
@@ -104,9 +102,7 @@ public final class Outliers {
     return accepted(slot, (ReadableVector) delta, ratio);
   }
 
-  /**
-   * Like the other {@code accepted}, for a push that need not be decoded.
-   */
+  /** Like the other {@code accepted}, for a push that need not be decoded. */
   public @Nullable Finding accepted(int slot, ReadableVector delta, double ratio) {
     Worker worker = find(slot);
     if (worker == null) {

@@ -9,9 +9,7 @@ import java.util.Arrays;
 final class WorkerNorms {
   private static final int WORKERS = 8;
 
-  /**
-   * The pushes from which a worker's typical norm is taken.
-   */
+  /** The pushes from which a worker's typical norm is taken. */
   private static final int WINDOW = 8;
 
   private static final int MIN_PUSHES = 4;
@@ -57,15 +55,15 @@ final class WorkerNorms {
     }
   }
 
-  /**
-   * Whether the table is full, so that there may be workers that it does not track.
-   */
+  /** Whether the table is full, so that there may be workers that it does not track. */
   boolean full() {
     return size == WORKERS;
   }
 
   /**
-   * The median of the other workers' typical norms for such a push; NaN if none has one. Between two middle values, the result is as close to the push's norm as they allow, since either may be wrong.
+   * The median of the other workers' typical norms for such a push; NaN if none has one. Between
+   * two middle values, the result is as close to the push's norm as they allow, since either may be
+   * wrong.
    */
   double ofOthers(PushSize push) {
     int n = 0;

@@ -3,18 +3,15 @@ package org.estafette.algorithm.ledger;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.pace.ShardChoice;
 
-/**
- * The ledger of the steps that users' scripts share, with a server or without.
- */
+/** The ledger of the steps that users' scripts share, with a server or without. */
 public interface LoopLedger {
   /**
-   * The shard choice of such a run. Each worker keeps its shard as well, for a script that draws its own batches.
+   * The shard choice of such a run. Each worker keeps its shard as well, for a script that draws
+   * its own batches.
    */
   ShardChoice CHOICE = (slot, sizes, _, _) -> slot % sizes.length;
 
-  /**
-   * Assigns the steps of that loop from now on, and skips what earlier loops have left.
-   */
+  /** Assigns the steps of that loop from now on, and skips what earlier loops have left. */
   void open(Loop loop);
 
   /** Says into how many parts a worker can divide a batch; 1 if it takes only whole ones. */

@@ -10,9 +10,7 @@ public record Range(long from, long to) {
     return from <= sample && sample < to;
   }
 
-  /**
-   * The largest part of this range that begins and ends at multiples of {@code unit}.
-   */
+  /** The largest part of this range that begins and ends at multiples of {@code unit}. */
   Range inUnitsOf(int unit) {
     long first = Math.ceilDiv(from, unit) * unit;
     return new Range(first, Math.max(first, to / unit * unit));

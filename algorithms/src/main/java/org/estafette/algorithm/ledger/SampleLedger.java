@@ -11,7 +11,8 @@ import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns each shared sample once, and again if it is returned. With n shards, step k of shard s is step k·n + s of the data.
+ * Assigns each shared sample once, and again if it is returned. With n shards, step k of shard s is
+ * step k·n + s of the data.
  */
 public final class SampleLedger {
   /**
@@ -108,7 +109,8 @@ public final class SampleLedger {
   }
 
   /**
-   * Reopens the shard's earliest unfinished batch as a whole, because no worker can train on the parts that are left of it.
+   * Reopens the shard's earliest unfinished batch as a whole, because no worker can train on the
+   * parts that are left of it.
    *
    * @return the number of samples that will thus be trained twice
    */
@@ -188,9 +190,7 @@ public final class SampleLedger {
     return Math.ceilDiv(steps - shard, shards());
   }
 
-  /**
-   * Cuts a range at each step, because consecutive steps belong to different shards.
-   */
+  /** Cuts a range at each step, because consecutive steps belong to different shards. */
   private Stream<Range> steps(Range range) {
     if (shards() == 1) {
       return Stream.of(range);
@@ -201,9 +201,7 @@ public final class SampleLedger {
                 Math.max(range.from(), step * batch), Math.min(range.to(), (step + 1) * batch)));
   }
 
-  /**
-   * Shifts a range so that it begins in that step.
-   */
+  /** Shifts a range so that it begins in that step. */
   private Range moved(Range range, long step) {
     long shift = (step - range.from() / batch) * batch;
     return new Range(range.from() + shift, range.to() + shift);

@@ -12,16 +12,12 @@ import org.jspecify.annotations.Nullable;
  * refused or cut short, are handed out again before any new ones.
  */
 final class SampleQueue implements Dealing {
-  /**
-   * The most returned ranges that may be passed over as too small for a worker's step.
-   */
+  /** The most returned ranges that may be passed over as too small for a worker's step. */
   private static final int MOST_LEFT_OVER = 16;
 
   private final int batch;
 
-  /**
-   * Maps the first sample of each returned range to its end.
-   */
+  /** Maps the first sample of each returned range to its end. */
   private final TreeMap<Long, Long> returned = new TreeMap<>();
 
   /** The first sample that was never handed out. */
@@ -66,7 +62,8 @@ final class SampleQueue implements Dealing {
   }
 
   /**
-   * Takes the earliest consecutive samples for that work, or for less; null if there are none. A returned range that is smaller than one step is passed over, or the worker would idle.
+   * Takes the earliest consecutive samples for that work, or for less; null if there are none. A
+   * returned range that is smaller than one step is passed over, or the worker would idle.
    */
   @Nullable Samples take(Work work, Choice choice) {
     Range range = usable(fresh, choice.end(), choice);
@@ -152,9 +149,7 @@ final class SampleQueue implements Dealing {
     }
   }
 
-  /**
-   * Drops the unassigned samples before {@code sample}, and returns their number.
-   */
+  /** Drops the unassigned samples before {@code sample}, and returns their number. */
   long skipTo(long sample) {
     long skipped = Math.max(0, sample - fresh);
     fresh += skipped;
@@ -168,9 +163,7 @@ final class SampleQueue implements Dealing {
     return skipped;
   }
 
-  /**
-   * Resets the queue to one whose first {@code handedOut} samples are assigned.
-   */
+  /** Resets the queue to one whose first {@code handedOut} samples are assigned. */
   void restore(long handedOut) {
     returned.clear();
     fresh = handedOut;

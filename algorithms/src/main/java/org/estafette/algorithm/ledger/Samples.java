@@ -11,9 +11,7 @@ import org.estafette.algorithm.scheduler.Work;
  * @param ofStep the samples of each step
  */
 public record Samples(long first, int steps, int ofStep) {
-  /**
-   * The samples of work that begins at the step with that {@linkplain StepNumbers number}.
-   */
+  /** The samples of work that begins at the step with that {@linkplain StepNumbers number}. */
   public static Samples of(long step, Work work, int batch) {
     return new Samples(
         StepNumbers.firstSample(step, batch), work.steps(), work.samplesOfStep(batch));
@@ -27,9 +25,7 @@ public record Samples(long first, int steps, int ofStep) {
     return new Range(first, first + count());
   }
 
-  /**
-   * The number of the step with which these samples begin.
-   */
+  /** The number of the step with which these samples begin. */
   public long step(int batch) {
     return StepNumbers.beginningAt(first, batch);
   }
@@ -43,9 +39,7 @@ public record Samples(long first, int steps, int ofStep) {
     return ofStep == batch && first % batch == 0;
   }
 
-  /**
-   * The samples that are left after {@code done} steps.
-   */
+  /** The samples that are left after {@code done} steps. */
   public Samples after(int done) {
     return new Samples(first + (long) done * ofStep, steps - done, ofStep);
   }

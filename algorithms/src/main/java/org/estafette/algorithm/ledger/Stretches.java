@@ -14,9 +14,12 @@ import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out the samples of a {@link SampleQueue} so that each worker goes through a long stretch of them, and needs only that part of the data. A whole pass is open at once. A worker without a stretch takes an unoccupied one, or else the second half of the longest.
+ * Hands out the samples of a {@link SampleQueue} so that each worker goes through a long stretch of
+ * them, and needs only that part of the data. A whole pass is open at once. A worker without a
+ * stretch takes an unoccupied one, or else the second half of the longest.
  *
- * <p>Which samples a run takes therefore depends on its workers, but it takes none twice before all of a pass have been handed out.
+ * <p>Which samples a run takes therefore depends on its workers, but it takes none twice before all
+ * of a pass have been handed out.
  */
 final class Stretches implements Dealing {
   /** A checkpoint counts the steps of a stretch with an int. */
@@ -32,14 +35,10 @@ final class Stretches implements Dealing {
   /** The samples that the passes cover. */
   private final Range all;
 
-  /**
-   * The boundaries between passes that do not follow from the length of a pass.
-   */
+  /** The boundaries between passes that do not follow from the length of a pass. */
   private final TreeSet<Long> ends = new TreeSet<>();
 
-  /**
-   * The samples at which a reader can begin without passing over other data.
-   */
+  /** The samples at which a reader can begin without passing over other data. */
   private final TreeSet<Long> entries = new TreeSet<>();
 
   /** By worker, the sample after its latest round. */
@@ -69,9 +68,7 @@ final class Stretches implements Dealing {
     this.pass = Math.clamp(passSteps, 1, MOST_STEPS) * batch;
   }
 
-  /**
-   * Always true, because each pass is followed by another.
-   */
+  /** Always true, because each pass is followed by another. */
   @Override
   public boolean endless() {
     return true;
@@ -98,9 +95,7 @@ final class Stretches implements Dealing {
     return taken;
   }
 
-  /**
-   * The unassigned ranges of the present pass, or the next pass if none are left.
-   */
+  /** The unassigned ranges of the present pass, or the next pass if none are left. */
   private List<Range> open(int unit) {
     long end = endOfPass(queue.fresh());
     List<Range> open = new ArrayList<>(queue.returned());
@@ -118,9 +113,7 @@ final class Stretches implements Dealing {
     return Math.min(end, Objects.requireNonNullElse(ends.ceiling(sample), all.to()));
   }
 
-  /**
-   * The range in which the worker goes on; null at the end of its stretch.
-   */
+  /** The range in which the worker goes on; null at the end of its stretch. */
   private @Nullable Range onward(List<Range> open, int worker, long place, long wanted, int unit) {
     for (Range range : open) {
       boolean near = range.from() <= place && place - range.from() <= NEAR_ROUNDS * wanted;

@@ -23,7 +23,9 @@ public interface Loss {
   Model applyTo(Model model, Device device);
 
   /**
-   * Like {@link #applyTo}, for a model that is only validated, and so needs no memory for gradients. On the CPU its {@code score} must not write to the parameters, which others read at the same time.
+   * Like {@link #applyTo}, for a model that is only validated, and so needs no memory for
+   * gradients. On the CPU its {@code score} must not write to the parameters, which others read at
+   * the same time.
    */
   default Model applyForValidation(Model model, Device device) {
     return applyTo(model, device);

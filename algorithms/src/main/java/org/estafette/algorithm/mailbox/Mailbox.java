@@ -33,7 +33,9 @@ public interface Mailbox {
   void receive(Arrival update, Context run);
 
   /**
-   * Lets the mailbox act without a new update. While updates or answers wait, the run calls this after every event: an update, a worker that joins or leaves, or the time of {@link Context#wakeAt}.
+   * Lets the mailbox act without a new update. While updates or answers wait, the run calls this
+   * after every event: an update, a worker that joins or leaves, or the time of {@link
+   * Context#wakeAt}.
    */
   default void wake(Context run) {}
 
@@ -47,7 +49,9 @@ public interface Mailbox {
   }
 
   /**
-   * Whether the mailbox reads {@link Arrival#values} or applies a result of its own. Return false if it only decides when and with what weight updates are applied. Updates can then travel in the direct exchange, and reach {@link Context#model} only when that exchange ends.
+   * Whether the mailbox reads {@link Arrival#values} or applies a result of its own. Return false
+   * if it only decides when and with what weight updates are applied. Updates can then travel in
+   * the direct exchange, and reach {@link Context#model} only when that exchange ends.
    */
   default boolean readsValues() {
     return true;
@@ -57,22 +61,16 @@ public interface Mailbox {
   interface Arrival {
     PeerId sender();
 
-    /**
-     * The number of local steps in the update.
-     */
+    /** The number of local steps in the update. */
     int steps();
 
     /** The version of the model from which those steps began. */
     long baseVersion();
 
-    /**
-     * The versions that the model gained between {@link #baseVersion} and the update's arrival.
-     */
+    /** The versions that the model gained between {@link #baseVersion} and the update's arrival. */
     long staleness();
 
-    /**
-     * The time of arrival, on the clock of {@link Context#now}.
-     */
+    /** The time of arrival, on the clock of {@link Context#now}. */
     double at();
 
     /** The weight that {@code outer.weight}, the staleness policy and clipping give it. */
@@ -147,7 +145,8 @@ public interface Mailbox {
     void answer(PeerId worker);
 
     /**
-     * Schedules a call of {@link Mailbox#wake}, which replaces any earlier deadline. The deadline lapses when no update and no answer waits.
+     * Schedules a call of {@link Mailbox#wake}, which replaces any earlier deadline. The deadline
+     * lapses when no update and no answer waits.
      */
     void wakeAt(double time);
 

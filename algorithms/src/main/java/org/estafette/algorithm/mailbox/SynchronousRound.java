@@ -17,9 +17,7 @@ import org.estafette.algorithm.method.StrategyKind;
  * </pre>
  */
 public record SynchronousRound() implements Mailbox {
-  /**
-   * Leaves the update at the barrier. {@link #wake} lifts that, also after a worker's death.
-   */
+  /** Leaves the update at the barrier. {@link #wake} lifts that, also after a worker's death. */
   @Override
   public void receive(Arrival update, Context run) {}
 

@@ -1,5 +1,8 @@
 /**
- * A {@link org.estafette.algorithm.mailbox.Mailbox} is a method: it decides what becomes of updates. An {@link org.estafette.algorithm.mailbox.UpdateQueue} in front of it orders the updates that arrive while their receiver is busy. {@code actors} wraps queues as Akka mailboxes, and the simulator uses them directly.
+ * A {@link org.estafette.algorithm.mailbox.Mailbox} is a method: it decides what becomes of
+ * updates. An {@link org.estafette.algorithm.mailbox.UpdateQueue} in front of it orders the updates
+ * that arrive while their receiver is busy. {@code actors} wraps queues as Akka mailboxes, and the
+ * simulator uses them directly.
  *
  * <p>Allowed here: updates. Not allowed: Akka, locks.
  */

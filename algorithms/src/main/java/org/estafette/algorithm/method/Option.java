@@ -66,6 +66,13 @@ public final class Option<T> {
     this.scope = scope;
   }
 
+  /** An option with this one's name, meaning and scope that reads other values. */
+  private <U> Option<U> derived(
+      U byDefault, String written, String allowed, String in, Function<Object, @Nullable U> read) {
+    return new Option<>(
+        name, byDefault, written, allowed, in, meaning, read, Range.ANY, false, scope);
+  }
+
   /** A number. */
   public static Option<Double> number(
       String name, double defaultValue, Range range, String meaning) {
@@ -255,38 +262,28 @@ public final class Option<T> {
 
   /** The same option, which also accepts a word that stands for this value. The default stays. */
   public Option<T> or(String word, T value) {
-    return new Option<>(
-        name,
+    return derived(
         defaultValue,
         literal,
         expected + ", or " + word,
         rangeWith(word),
-        meaning,
-        given -> isWord(given, word) ? value : reader.apply(given),
-        Range.ANY,
-        false,
-        scope);
+        given -> isWord(given, word) ? value : reader.apply(given));
   }
 
   /** The same option, which also accepts a word such as "auto" or "off" and defaults to it. */
   public Option<Optional<T>> or(String word) {
-    return new Option<>(
-        name,
+    return derived(
         Optional.empty(),
         literal(word),
         expected + ", or " + word,
         rangeWith(word),
-        meaning,
         given -> {
           if (isWord(given, word)) {
             return Optional.empty();
           }
           T value = reader.apply(given);
           return value == null ? null : Optional.of(value);
-        },
-        Range.ANY,
-        false,
-        scope);
+        });
   }
 
   /**
@@ -294,13 +291,11 @@ public final class Option<T> {
    * reads. A number outside the range is still refused.
    */
   public Option<String> orPath() {
-    return new Option<>(
-        name,
+    return derived(
         String.valueOf(defaultValue),
         literal,
         expected + ", or a path",
         range,
-        meaning,
         given -> {
           T value = reader.apply(given);
           if (value != null) {
@@ -309,10 +304,7 @@ public final class Option<T> {
           return given instanceof String path && !path.isBlank() && asNumber(path) == null
               ? path
               : null;
-        },
-        Range.ANY,
-        false,
-        scope);
+        });
   }
 
   /** The same option with another default. */
@@ -323,20 +315,15 @@ public final class Option<T> {
 
   /** The same option, whose values are converted. */
   public <U> Option<U> map(Function<T, U> convert) {
-    return new Option<>(
-        name,
+    return derived(
         convert.apply(defaultValue),
         literal,
         expected,
         range,
-        meaning,
         given -> {
           T value = reader.apply(given);
           return value == null ? null : convert.apply(value);
-        },
-        Range.ANY,
-        false,
-        scope);
+        });
   }
 
   /**
@@ -345,20 +332,15 @@ public final class Option<T> {
    * @param allowed describes them, in errors and in the reference
    */
   public Option<T> where(String allowed, Predicate<T> test) {
-    return new Option<>(
-        name,
+    return derived(
         defaultValue,
         literal,
         allowed,
         allowed,
-        meaning,
         given -> {
           T value = reader.apply(given);
           return value != null && test.test(value) ? value : null;
-        },
-        Range.ANY,
-        false,
-        scope);
+        });
   }
 
   /** The same {@linkplain #integer integer}, with an upper limit that another key sets. */

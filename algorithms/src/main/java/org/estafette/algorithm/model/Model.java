@@ -99,9 +99,7 @@ public interface Model extends AutoCloseable {
     return Coverage.ALL;
   }
 
-  /**
-   * The {@link #coverage()} of a round on that shard, if shards differ in what they can teach.
-   */
+  /** The {@link #coverage()} of a round on that shard, if shards differ in what they can teach. */
   default Coverage coverage(int shard) {
     return coverage();
   }

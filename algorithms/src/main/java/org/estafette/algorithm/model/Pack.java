@@ -200,9 +200,7 @@ final class Pack {
     return shape(rows);
   }
 
-  /**
-   * The shape of one sequence of that many rows.
-   */
+  /** The shape of one sequence of that many rows. */
   PassShape shape(int tokens) {
     PassShape shape = shapes[tokens];
     if (shape == null) {

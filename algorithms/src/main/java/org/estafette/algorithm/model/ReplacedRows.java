@@ -26,9 +26,7 @@ final class ReplacedRows extends Linear {
   /** For each token of the vocabulary, its row in {@link #padded}, as an int. */
   private final DeviceVector places;
 
-  /**
-   * The rows in {@link #padded} of the tokens of a pass.
-   */
+  /** The rows in {@link #padded} of the tokens of a pass. */
   private final DeviceVector ownPlaces;
 
   private final DeviceVector frozen;

@@ -87,9 +87,7 @@ final class TokenChoice {
     return token;
   }
 
-  /**
-   * Like {@link #token}, but it takes the avoided token only if no other has a chance.
-   */
+  /** Like {@link #token}, but it takes the avoided token only if no other has a chance. */
   int otherThan(int avoided, double uniform) {
     if (certain >= 0) {
       return certain;

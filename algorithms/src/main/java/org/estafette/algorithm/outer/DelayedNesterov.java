@@ -43,9 +43,7 @@ public record DelayedNesterov(double rate, double decay, int period, double spre
     }
   }
 
-  /**
-   * Answers at once, because the buffer b stands in for a wait for the other workers.
-   */
+  /** Answers at once, because the buffer b stands in for a wait for the other workers. */
   @Override
   public void receive(Arrival update, Context run) {
     run.apply(update, update.weight());

@@ -6,7 +6,8 @@ import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 
 /**
- * Keeps some parameters bit-identical through outer steps, in x and in the optimizer's vectors. They are saved before each step and restored after it, which works with every rule.
+ * Keeps some parameters bit-identical through outer steps, in x and in the optimizer's vectors.
+ * They are saved before each step and restored after it, which works with every rule.
  */
 public final class Frozen {
   private final Coverage parameters;
@@ -22,7 +23,8 @@ public final class Frozen {
   }
 
   /**
-   * Freezes other parameters instead. The buffers are reused, since only a garbage collection would free them.
+   * Freezes other parameters instead. The buffers are reused, since only a garbage collection would
+   * free them.
    */
   public Frozen replacedBy(Coverage others) {
     return new Frozen(others, aside);

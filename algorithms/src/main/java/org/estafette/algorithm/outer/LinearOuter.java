@@ -49,7 +49,8 @@ public final class LinearOuter implements OuterOptimizer {
   }
 
   /**
-   * Counts a step of a {@linkplain #isPlain plain} rule, and returns the multiple of the push that the caller must subtract.
+   * Counts a step of a {@linkplain #isPlain plain} rule, and returns the multiple of the push that
+   * the caller must subtract.
    */
   public double plainStep(double weight) {
     return rule.step(counter++, weight).fromGradient();

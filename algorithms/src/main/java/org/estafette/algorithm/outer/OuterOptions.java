@@ -17,9 +17,7 @@ public final class OuterOptions {
           "The papers use 0.7 with momentum 0.9 over thousands of rounds; short runs with few"
               + " workers need less gain (rate / (1 - momentum)).");
 
-  /**
-   * The momentum decay β.
-   */
+  /** The momentum decay β. */
   public static final Option<Double> MOMENTUM =
       Option.number("momentum", 0.5, Range.below(0, 1), "Beta.");
 

@@ -14,14 +14,16 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a linear outer rule in the direct exchange, where the values of pushes arrive later, and only as a weighted sum.
+ * Runs a linear outer rule in the direct exchange, where the values of pushes arrive later, and
+ * only as a weighted sum.
  *
  * <pre>
  * when a push is applied:  take the rule's step with Δ = 0, in which the momentum moves x
  * when the sum arrives:    add to x, m and b what these pushes would have added by now
  * </pre>
  *
- * <p>By linearity, the result is that of the rule if each of the pushes had been their weighted mean. So each push moves the model as far in the end as it would have alone.
+ * <p>By linearity, the result is that of the rule if each of the pushes had been their weighted
+ * mean. So each push moves the model as far in the end as it would have alone.
  */
 public final class RuleOnSums {
   /**
@@ -36,7 +38,8 @@ public final class RuleOnSums {
   private final @Nullable AveragingOuter averaging;
 
   /**
-   * How far a push of weight 1 moves x within its own period, on average. Members add a sum to their models unchanged, so with this factor little is left for the server to send afterwards.
+   * How far a push of weight 1 moves x within its own period, on average. Members add a sum to
+   * their models unchanged, so with this factor little is left for the server to send afterwards.
    */
   private final double scale;
 
@@ -109,7 +112,8 @@ public final class RuleOnSums {
   }
 
   /**
-   * Replays the rule on a scalar from the first of these steps on, to find the multiples of the sum that belong in x and in each of the rule's vectors.
+   * Replays the rule on a scalar from the first of these steps on, to find the multiples of the sum
+   * that belong in x and in each of the rule's vectors.
    */
   private void distribute(FlatVector x, List<Step> steps, ObjDoubleConsumer<FlatVector> addSum) {
     Map<Long, Double> weights =

@@ -4,7 +4,8 @@ package org.estafette.algorithm.pace;
  * The samples of a whole step.
  *
  * @param sampleTokens the tokens of each; 0 if samples are not counted by their tokens
- * @param leastOfFastest the fewest samples that the fastest worker takes, if the workers split one batch; {@code samples} if each worker has its own
+ * @param leastOfFastest the fewest samples that the fastest worker takes, if the workers split one
+ *     batch; {@code samples} if each worker has its own
  */
 public record BatchSize(int samples, int sampleTokens, int leastOfFastest) {
   /** With a batch for each worker. */

@@ -212,7 +212,10 @@ public interface LocalSteps {
   }
 
   /**
-   * As few steps as exchanges allow, since workers that merge often learn more from each step. The fastest worker's H doubles until an exchange takes at most {@code share} of a round; doubling keeps small changes in the measured cost from changing H. Slower workers take fewer steps, so that all rounds last about as long.
+   * As few steps as exchanges allow, since workers that merge often learn more from each step. The
+   * fastest worker's H doubles until an exchange takes at most {@code share} of a round; doubling
+   * keeps small changes in the measured cost from changing H. Slower workers take fewer steps, so
+   * that all rounds last about as long.
    *
    * @param minSteps H if exchanges cost nothing
    * @param share of a round that an exchange may take
@@ -227,9 +230,7 @@ public interface LocalSteps {
     private static final int MAX_PER_SLOWEST_STEP = 100;
     private static final double LATE = 0.3;
 
-    /**
-     * A node that joins within so many last seconds gains the run next to nothing.
-     */
+    /** A node that joins within so many last seconds gains the run next to nothing. */
     private static final double LAST_SECONDS = 30;
 
     public ByCost {

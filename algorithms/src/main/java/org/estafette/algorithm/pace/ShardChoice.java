@@ -37,11 +37,14 @@ public interface ShardChoice {
   }
 
   /**
-   * As {@link Shared}, but each worker goes through a long stretch of the samples, so that it needs only a part of the data.
+   * As {@link Shared}, but each worker goes through a long stretch of the samples, so that it needs
+   * only a part of the data.
    *
    * @param passSteps the whole steps of a pass over the data
-   * @param ends ascending steps from which samples are assigned only once all earlier ones have been; passes are counted from the latest of them
-   * @param entries the steps at which a worker can begin to read without passing over other data, in ascending order; empty if it can do so anywhere
+   * @param ends ascending steps from which samples are assigned only once all earlier ones have
+   *     been; passes are counted from the latest of them
+   * @param entries the steps at which a worker can begin to read without passing over other data,
+   *     in ascending order; empty if it can do so anywhere
    */
   record InStretches(long passSteps, List<Long> ends, List<Long> entries) implements ShardChoice {
 

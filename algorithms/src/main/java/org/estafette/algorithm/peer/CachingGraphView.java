@@ -6,7 +6,8 @@ import org.estafette.algorithm.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the graph of the latest live set. The graph depends only on that set, so races are harmless.
+ * Caches the graph of the latest live set. The graph depends only on that set, so races are
+ * harmless.
  *
  * @param <G> the subclass's representation of a graph
  */

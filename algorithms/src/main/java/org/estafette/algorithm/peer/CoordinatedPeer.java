@@ -29,11 +29,14 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes any {@link Peer} follow the {@link PeerLedger} of its run. On shared data the worker trains only on the samples that are assigned to it, and once it is leaving it begins no further steps.
+ * Makes any {@link Peer} follow the {@link PeerLedger} of its run. On shared data the worker trains
+ * only on the samples that are assigned to it, and once it is leaving it begins no further steps.
  *
- * <p>The worker's neighbours may still wait for it, or lack its last work. So a worker without steps goes on with empty rounds, which last as long as its last real one and are not reported.
+ * <p>The worker's neighbours may still wait for it, or lack its last work. So a worker without
+ * steps goes on with empty rounds, which last as long as its last real one and are not reported.
  *
- * <p>An update that is too large to be sound is discarded before any neighbour gets it. A worker that the {@link PeerMembership} has left out only takes a trial step now and then.
+ * <p>An update that is too large to be sound is discarded before any neighbour gets it. A worker
+ * that the {@link PeerMembership} has left out only takes a trial step now and then.
  */
 public final class CoordinatedPeer implements Peer {
   private static final String EMPTY_ROUND = "empty-round";
@@ -55,7 +58,8 @@ public final class CoordinatedPeer implements Peer {
     void leaving(boolean idle);
 
     /**
-     * Reports that a long round is still running. If the worker {@link PeerMembership#isAwaited}, all peers {@link #keepWaiting}.
+     * Reports that a long round is still running. If the worker {@link PeerMembership#isAwaited},
+     * all peers {@link #keepWaiting}.
      */
     void stillTraining();
 
@@ -95,26 +99,20 @@ public final class CoordinatedPeer implements Peer {
   private long lastAssignedDone;
   private long assignedInTraining;
 
-  /**
-   * The round that the wrapped peer last asked to train; −1 before the first.
-   */
+  /** The round that the wrapped peer last asked to train; −1 before the first. */
   private long asked = -1;
 
   private Trainer trainer = Trainer.FREE;
   private long reportedRound;
   private long sequence;
 
-  /**
-   * The sequence number of the newest message sent for an average, and not on request.
-   */
+  /** The sequence number of the newest message sent for an average, and not on request. */
   private long exchanged;
 
   private double seconds = 1;
   private double rate;
 
-  /**
-   * Whether the worker takes no further steps.
-   */
+  /** Whether the worker takes no further steps. */
   private boolean resting;
 
   private boolean leaving;
@@ -123,9 +121,7 @@ public final class CoordinatedPeer implements Peer {
   private TrainOrder lastOrder = new TrainOrder(1, 0, 0, 0, 1);
   private @Nullable RoundPace pace;
 
-  /**
-   * The seconds per whole batch in the latest round; infinite before the first.
-   */
+  /** The seconds per whole batch in the latest round; infinite before the first. */
   private double batchSeconds = Double.POSITIVE_INFINITY;
 
   /**
@@ -148,7 +144,8 @@ public final class CoordinatedPeer implements Peer {
   /**
    * Owns {@code peer} from now on.
    *
-   * @param longestStep the farthest that a sound step moves the parameters, as a root mean square; 0 if that is not known
+   * @param longestStep the farthest that a sound step moves the parameters, as a root mean square;
+   *     0 if that is not known
    * @param noticeSeconds the interval between reports that it is still training; infinite for none
    */
   public CoordinatedPeer(
@@ -161,9 +158,7 @@ public final class CoordinatedPeer implements Peer {
     this.reports = reports;
   }
 
-  /**
-   * Attaches an observer, if the wrapped peer is a {@link PeerWorker}.
-   */
+  /** Attaches an observer, if the wrapped peer is a {@link PeerWorker}. */
   public void observedBy(PeerObserver observer) {
     if (peer instanceof PeerWorker worker) {
       worker.observedBy(observer);
@@ -242,7 +237,8 @@ public final class CoordinatedPeer implements Peer {
   }
 
   /**
-   * Restarts the timeout for the neighbours' messages, because some worker is still training. That worker need not be a neighbour, since the neighbours may be waiting for it themselves.
+   * Restarts the timeout for the neighbours' messages, because some worker is still training. That
+   * worker need not be a neighbour, since the neighbours may be waiting for it themselves.
    */
   public void keepWaiting(Effects effects) {
     if (timeout > 0 && !leftOut) {
@@ -263,9 +259,7 @@ public final class CoordinatedPeer implements Peer {
         : null;
   }
 
-  /**
-   * Takes the worker out of the graph. If it is called back, it joins as a new worker.
-   */
+  /** Takes the worker out of the graph. If it is called back, it joins as a new worker. */
   public void leaveOut(Effects effects) {
     if (leftOut) {
       return;
@@ -331,9 +325,7 @@ public final class CoordinatedPeer implements Peer {
     sayLeaving();
   }
 
-  /**
-   * Stops training because the data has run out. Empty rounds still pass the last work on.
-   */
+  /** Stops training because the data has run out. Empty rounds still pass the last work on. */
   public void outOfData(Effects effects) {
     rest(true, effects);
   }
@@ -394,9 +386,7 @@ public final class CoordinatedPeer implements Peer {
     }
   }
 
-  /**
-   * Ends an empty round, which the method sees as a step with a gradient of zero.
-   */
+  /** Ends an empty round, which the method sees as a step with a gradient of zero. */
   private void endEmptyRound(double at, Effects effects) {
     if (trainer != Trainer.IN_EMPTY_ROUND) {
       return;
@@ -409,9 +399,7 @@ public final class CoordinatedPeer implements Peer {
     peer.on(new Event.RoundTrained(asked, none, seconds, zero, false, at), new Observed(effects));
   }
 
-  /**
-   * Whether the worker has the run's parameters, which a joining worker must fetch first.
-   */
+  /** Whether the worker has the run's parameters, which a joining worker must fetch first. */
   public boolean hasModel() {
     return asked >= 0 && !leftOut;
   }

@@ -42,9 +42,7 @@ final class Inbox {
    */
   private final Map<PeerId, Integer> finished = new HashMap<>();
 
-  /**
-   * Workers that joined after this one and have not sent it anything yet.
-   */
+  /** Workers that joined after this one and have not sent it anything yet. */
   private final Set<PeerId> newcomers = new TreeSet<>();
 
   private int lookAhead = LOOK_AHEAD;
@@ -231,7 +229,7 @@ final class Inbox {
   void refuse(Waiting w, Refusal why, String detail) {
     edge(w.sender()).remove(w);
     w.lease().close();
-    context.effects().decided(new Decision.Refused(w.header(), why, detail));
+    context.decided(new Decision.Refused(w.header(), why, detail));
   }
 
   private void skip(Waiting w) {
@@ -282,7 +280,8 @@ final class Inbox {
   }
 
   /**
-   * Whether the current exchange expects the message. After a lost message, one end of an edge may consider it closed while the other does not.
+   * Whether the current exchange expects the message. After a lost message, one end of an edge may
+   * consider it closed while the other does not.
    */
   private boolean isOfThisExchange(IncomingEdge e, Waiting w) {
     return async || e.source && w.position() == need && method.exchangesWith(e.id);

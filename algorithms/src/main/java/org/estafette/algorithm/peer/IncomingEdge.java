@@ -72,9 +72,7 @@ final class IncomingEdge {
   /** Sorted by generation, position and part. */
   final List<Waiting> waiting = new ArrayList<>(2);
 
-  /**
-   * The messages of {@link #waiting} that the mailbox has been offered.
-   */
+  /** The messages of {@link #waiting} that the mailbox has been offered. */
   final List<Waiting> offered = new ArrayList<>(2);
 
   /** Newest position used in this generation, for each part. */

@@ -8,9 +8,7 @@ import org.estafette.algorithm.scheduler.TimedWorker;
 import org.estafette.algorithm.scheduler.Wait;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the coordinator knows of one peer. The record is replaced when the worker joins again.
- */
+/** What the coordinator knows of one peer. The record is replaced when the worker joins again. */
 final class KnownPeer implements TimedWorker {
   enum Place {
     IN,
@@ -30,14 +28,10 @@ final class KnownPeer implements TimedWorker {
   /** Whether the run can do without it if it is too slow. */
   boolean mayWait;
 
-  /**
-   * Why the worker is too slow; null unless it was left out for that.
-   */
+  /** Why the worker is too slow; null unless it was left out for that. */
   @Nullable Wait wait;
 
-  /**
-   * Consecutive bad rounds while the worker is in the graph, or good trials in quarantine.
-   */
+  /** Consecutive bad rounds while the worker is in the graph, or good trials in quarantine. */
   int inARow;
 
   /** The rounds that it has reported, and the time of the latest report. */
@@ -48,9 +42,7 @@ final class KnownPeer implements TimedWorker {
   /** The seconds that the latest round took beyond its steps. */
   double overhead;
 
-  /**
-   * Null until the worker has been given a pace.
-   */
+  /** Null until the worker has been given a pace. */
   @Nullable RoundPace pace;
 
   KnownPeer(PeerId id, Members members, Link link) {

@@ -22,7 +22,8 @@ public sealed interface LedgerEntry {
    * @param samples the samples in that mean
    * @param open the samples that the mean lacks although it has later ones
    * @param batch the samples of a whole step
-   * @param shards n, where step k of shard s is step k·n + s of the data; 0 if the workers share no data, so that samples are only counted
+   * @param shards n, where step k of shard s is step k·n + s of the data; 0 if the workers share no
+   *     data, so that samples are only counted
    */
   record Restored(long version, long samples, List<Range> open, int batch, int shards)
       implements LedgerEntry {}
@@ -38,9 +39,7 @@ public sealed interface LedgerEntry {
    */
   record Repeated(int shard, long step) implements LedgerEntry {}
 
-  /**
-   * The scripts have left the loops before that sample, so the rest of those is never assigned.
-   */
+  /** The scripts have left the loops before that sample, so the rest of those is never assigned. */
   record Skipped(long before) implements LedgerEntry {}
 
   /**

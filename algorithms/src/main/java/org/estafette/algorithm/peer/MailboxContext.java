@@ -20,7 +20,8 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link PeerMailbox.Peers} of a {@link PeerWorker}: calls its mailbox, and carries out the decisions.
+ * The {@link PeerMailbox.Peers} of a {@link PeerWorker}: calls its mailbox, and carries out the
+ * decisions.
  */
 final class MailboxContext implements PeerMailbox.Peers {
   static final String DEADLINE = "mailbox";
@@ -136,9 +137,7 @@ final class MailboxContext implements PeerMailbox.Peers {
     return new IllegalStateException(context.method.getClass().getName() + " " + what);
   }
 
-  /**
-   * Never earlier than a deadline that has fired, which rounding could otherwise cause.
-   */
+  /** Never earlier than a deadline that has fired, which rounding could otherwise cause. */
   @Override
   public double now() {
     return Math.max(context.now, reached);
@@ -296,6 +295,6 @@ final class MailboxContext implements PeerMailbox.Peers {
 
   @Override
   public void figure(String name, double value) {
-    context.effects().decided(new Decision.Figure(name, value));
+    context.decided(new Decision.Figure(name, value));
   }
 }

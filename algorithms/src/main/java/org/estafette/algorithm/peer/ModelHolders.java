@@ -22,13 +22,12 @@ import org.estafette.algorithm.ledger.Samples;
  * the models of other workers.
  */
 final class ModelHolders {
-  /**
-   * A neighbour's report names a message that is at most so many of its sender's rounds old.
-   */
+  /** A neighbour's report names a message that is at most so many of its sender's rounds old. */
   private static final int REMEMBERED_ROUNDS = 4;
 
   /**
-   * The low bits of a clock's entry hold a sequence number. The high bits count the holders so far, so that a reused index gets higher entries.
+   * The low bits of a clock's entry hold a sequence number. The high bits count the holders so far,
+   * so that a reused index gets higher entries.
    */
   private static final int SEQUENCE_BITS = 40;
 
@@ -109,9 +108,7 @@ final class ModelHolders {
   private long stays;
   private int forgetAt;
 
-  /**
-   * Records that the worker has the model.
-   */
+  /** Records that the worker has the model. */
   Holder add(PeerId worker) {
     Holder known = holders.get(worker);
     if (known != null) {
@@ -162,9 +159,7 @@ final class ModelHolders {
     return spreading.stream().mapToInt(round -> round.by.index + 1).max().orElse(0);
   }
 
-  /**
-   * The elementwise maximum of two clocks. The first array is overwritten if it is long enough.
-   */
+  /** The elementwise maximum of two clocks. The first array is overwritten if it is long enough. */
   private static long[] merged(long[] into, long[] other) {
     long[] both = into.length < other.length ? Arrays.copyOf(into, other.length) : into;
     for (int i = 0; i < other.length; i++) {
@@ -178,7 +173,8 @@ final class ModelHolders {
   }
 
   /**
-   * Forgets the rounds that every holder has. To save time, it looks only when the list has doubled.
+   * Forgets the rounds that every holder has. To save time, it looks only when the list has
+   * doubled.
    */
   void forgetSpread() {
     if (spreading.size() > forgetAt) {
@@ -200,9 +196,7 @@ final class ModelHolders {
     return passedOn(worker, List.of());
   }
 
-  /**
-   * Like {@link #passedOn(PeerId)}, if the workers in {@code going} leave too.
-   */
+  /** Like {@link #passedOn(PeerId)}, if the workers in {@code going} leave too. */
   boolean passedOn(PeerId worker, List<PeerId> going) {
     Holder holder = holders.get(worker);
     return holder == null
@@ -227,9 +221,7 @@ final class ModelHolders {
     return lost;
   }
 
-  /**
-   * Records the clocks at the moment when the holders are asked for their models.
-   */
+  /** Records the clocks at the moment when the holders are asked for their models. */
   void beginMean() {
     asked = Set.copyOf(holders.values());
     asked.forEach(holder -> holder.heardBeforeMean = holder.heard());
@@ -274,9 +266,7 @@ final class ModelHolders {
     return ids(h -> h.stay == Stay.READY_TO_GO);
   }
 
-  /**
-   * The leaving workers whose work has reached workers that stay.
-   */
+  /** The leaving workers whose work has reached workers that stay. */
   List<PeerId> relieved() {
     return allLeave() ? List.of() : ids(h -> h.stay == Stay.READY_TO_GO && passedOn(h.id));
   }

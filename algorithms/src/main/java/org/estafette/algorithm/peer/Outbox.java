@@ -52,9 +52,7 @@ final class Outbox {
     }
   }
 
-  /**
-   * Allows the mailbox to send the messages of that round, until {@link #close}.
-   */
+  /** Allows the mailbox to send the messages of that round, until {@link #close}. */
   void open(long absoluteRound, int localSteps) {
     round = absoluteRound;
     steps = localSteps;

@@ -7,7 +7,8 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
 
 /**
- * The part of a decentralised method that does not handle updates: what a {@link PeerWorker} tells it and asks it. The defaults suit a method that exchanges whole models once a round.
+ * The part of a decentralised method that does not handle updates: what a {@link PeerWorker} tells
+ * it and asks it. The defaults suit a method that exchanges whole models once a round.
  */
 @API(status = API.Status.STABLE)
 public sealed interface PeerAlgorithm extends AutoCloseable permits PeerMailbox, PeerMethod {

@@ -3,6 +3,7 @@ package org.estafette.algorithm.peer;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
@@ -70,13 +71,15 @@ final class PeerContext {
     effects = null;
   }
 
+  void decided(Decision decision) {
+    effects().decided(decision);
+  }
+
   Effects effects() {
     return Objects.requireNonNull(effects);
   }
 
-  /**
-   * The worker's neighbours in the next exchange.
-   */
+  /** The worker's neighbours in the next exchange. */
   Neighbourhood neighbourhood() {
     return Objects.requireNonNull(around);
   }
@@ -98,16 +101,12 @@ final class PeerContext {
     return next;
   }
 
-  /**
-   * A header without a sequence number, for decisions about the worker's own round.
-   */
+  /** A header without a sequence number, for decisions about the worker's own round. */
   Header localHeader(long absoluteRound) {
     return new Header(plan.run(), self, incarnation, 0, generation, tick, absoluteRound);
   }
 
-  /**
-   * The header of the worker's next message.
-   */
+  /** The header of the worker's next message. */
   Header header(long absoluteRound) {
     return new Header(plan.run(), self, incarnation, ++sequence, generation, tick, absoluteRound);
   }

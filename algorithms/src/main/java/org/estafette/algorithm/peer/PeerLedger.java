@@ -24,14 +24,15 @@ import org.estafette.algorithm.server.OpenSamples;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the rounds of a run without a server to its {@link RunCoordinator}, and ensures that each counted round is in the mean of the workers' models.
+ * Reports the rounds of a run without a server to its {@link RunCoordinator}, and ensures that each
+ * counted round is in the mean of the workers' models.
  *
- * <p>Rounds that only a dead worker had are withdrawn. A worker may leave once a worker who stays has averaged its last model. If nobody stays, the coordinator takes the mean first. When the last holder of the model is gone, the run rolls back to the last mean, and so do its counts.
+ * <p>Rounds that only a dead worker had are withdrawn. A worker may leave once a worker who stays
+ * has averaged its last model. If nobody stays, the coordinator takes the mean first. When the last
+ * holder of the model is gone, the run rolls back to the last mean, and so do its counts.
  */
 public final class PeerLedger {
-  /**
-   * Takes the ledger's messages to the workers. An implementation must not call the ledger.
-   */
+  /** Takes the ledger's messages to the workers. An implementation must not call the ledger. */
   public interface Workers {
     /** See {@link CoordinatedPeer#assign}. */
     void assign(PeerId worker, List<AssignedRound> rounds, boolean reminder);
@@ -55,13 +56,9 @@ public final class PeerLedger {
 
   /** How the work of a worker that leaves reaches those who stay. */
   public enum HandOver {
-    /**
-     * A neighbour averages one of the leaving worker's usual messages.
-     */
+    /** A neighbour averages one of the leaving worker's usual messages. */
     TO_NEIGHBOUR,
-    /**
-     * The remaining workers restart from the mean of all models.
-     */
+    /** The remaining workers restart from the mean of all models. */
     THROUGH_MEAN
   }
 
@@ -95,9 +92,7 @@ public final class PeerLedger {
   /** See {@link #allGo()}. */
   private boolean allGo;
 
-  /**
-   * No sample from this one on has been assigned, unless samples are assigned in stretches.
-   */
+  /** No sample from this one on has been assigned, unless samples are assigned in stretches. */
   private long reach;
 
   /** The rounds since a mean was begun; null if none is being taken. */
@@ -159,9 +154,7 @@ public final class PeerLedger {
     }
   }
 
-  /**
-   * Begins that loop of the users' scripts.
-   */
+  /** Begins that loop of the users' scripts. */
   public void open(Loop loop, double at) {
     coordinator.open(loop);
     workers.entered(new LedgerEntry.Skipped(loop.start() * Loop.UNITS));
@@ -207,15 +200,14 @@ public final class PeerLedger {
     return !holders.all().isEmpty();
   }
 
-  /**
-   * Whether a holder of the model remains once these workers have gone.
-   */
+  /** Whether a holder of the model remains once these workers have gone. */
   boolean hasHolderBesides(List<PeerId> going) {
     return !going.containsAll(holders.all());
   }
 
   /**
-   * Which of these workers, who are out of data, can go without the loss of a round. Empty if nobody else trains on, so that only a mean can save their rounds.
+   * Which of these workers, who are out of data, can go without the loss of a round. Empty if
+   * nobody else trains on, so that only a mean can save their rounds.
    */
   public Optional<List<PeerId>> dispensable(List<PeerId> going) {
     if (!holders.anyStaysBesides(going)) {
@@ -309,7 +301,8 @@ public final class PeerLedger {
   }
 
   /**
-   * Releases the leaving workers whose work is safe, and returns whether the other leaving workers need a mean first. Call it after each change, unless a mean is being taken.
+   * Releases the leaving workers whose work is safe, and returns whether the other leaving workers
+   * need a mean first. Call it after each change, unless a mean is being taken.
    *
    * @param paused whether the run is paused, so that waiting for a round to end is of no use
    */
@@ -324,7 +317,9 @@ public final class PeerLedger {
               : handOver == HandOver.THROUGH_MEAN ? holders.readyToGo() : List.of());
     }
     if (!paused && !holders.allReadyToGo()) {
-      return !current && !secured; // A mean is taken now, since the workers may be stopped before their rounds end.
+      return !current
+          && !secured; // A mean is taken now, since the workers may be stopped before their rounds
+                       // end.
     }
     if (current) {
       releaseToMean(holders.leaving());
@@ -332,9 +327,7 @@ public final class PeerLedger {
     return !current;
   }
 
-  /**
-   * Releases these workers if the last mean has their rounds; returns true if it lacks some.
-   */
+  /** Releases these workers if the last mean has their rounds; returns true if it lacks some. */
   private boolean handInThroughMean(List<PeerId> leaving) {
     if (!Collections.disjoint(leaving, aheadOfMean)) {
       return true;
@@ -420,9 +413,7 @@ public final class PeerLedger {
     return rounds.stream().mapToLong(part).sum();
   }
 
-  /**
-   * Begins a mean: the workers are asked for their models, and go on training.
-   */
+  /** Begins a mean: the workers are asked for their models, and go on training. */
   public void beginMean() {
     meanwhile = new ArrayList<>();
     holders.beginMean();
@@ -469,9 +460,7 @@ public final class PeerLedger {
     ahead.ifPresent(a -> a.assignToIdle(at));
   }
 
-  /**
-   * Repeats assignments and reassigns overdue rounds. Call it every few seconds.
-   */
+  /** Repeats assignments and reassigns overdue rounds. Call it every few seconds. */
   public void tick(double at) {
     ahead.ifPresent(a -> a.tick(at));
   }

@@ -31,9 +31,7 @@ public non-sealed interface PeerMailbox extends Mailbox, PeerAlgorithm {
    */
   void passOn(Peers run);
 
-  /**
-   * Lets the mailbox act without a new update. While a round is open, it follows every event.
-   */
+  /** Lets the mailbox act without a new update. While a round is open, it follows every event. */
   default void wake(Peers run) {}
 
   /** Ends a round in which nobody is expected and no deadline is set, with the own update alone. */

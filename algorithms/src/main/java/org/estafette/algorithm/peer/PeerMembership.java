@@ -25,21 +25,15 @@ import org.estafette.memory.Precision;
  * return.
  */
 public final class PeerMembership {
-  /**
-   * So many consecutive diverged rounds begin a quarantine, and so many good trials end one.
-   */
+  /** So many consecutive diverged rounds begin a quarantine, and so many good trials end one. */
   private static final int IN_A_ROW = 3;
 
-  /**
-   * Carries the decisions out. An implementation must not call the membership or the ledger.
-   */
+  /** Carries the decisions out. An implementation must not call the membership or the ledger. */
   public interface Workers extends PeerLedger.Workers {
     /** Takes the worker out of the graph; see {@link CoordinatedPeer#leaveOut}. */
     void leaveOut(PeerId worker);
 
-    /**
-     * Makes a worker that was left out join anew.
-     */
+    /** Makes a worker that was left out join anew. */
     void callBack(PeerId worker);
 
     /** See {@link Peer#pace}. */
@@ -82,7 +76,8 @@ public final class PeerMembership {
   }
 
   /**
-   * Marks the workers that may be told to wait. If any worker takes extra steps, the fastest worker on the shared data must stay.
+   * Marks the workers that may be told to wait. If any worker takes extra steps, the fastest worker
+   * on the shared data must stay.
    */
   private void markDispensable() {
     KnownPeer needed =
@@ -104,7 +99,8 @@ public final class PeerMembership {
   }
 
   /**
-   * Lets the first workers {@link #enter}. If their speeds are known already, they get their paces before any round is assigned, and those that are too slow are left out at once.
+   * Lets the first workers {@link #enter}. If their speeds are known already, they get their paces
+   * before any round is assigned, and those that are too slow are left out at once.
    */
   public void start(double at) {
     review();
@@ -262,9 +258,7 @@ public final class PeerMembership {
     return new ExchangeTimes(paces.roster.plan().fastestStep(), times);
   }
 
-  /**
-   * Plans anew, and calls back the slow workers that the new plan can use.
-   */
+  /** Plans anew, and calls back the slow workers that the new plan can use. */
   private void review() {
     markDispensable();
     paces.replan(peers.values());

@@ -21,20 +21,21 @@ import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the rounds of peers to the {@link Scheduler}, and turns the work and the weights that it chooses into a {@link RoundPace} for each peer.
+ * Reports the rounds of peers to the {@link Scheduler}, and turns the work and the weights that it
+ * chooses into a {@link RoundPace} for each peer.
  *
- * <p>An average over n workers weighs them equally. So each worker multiplies its update by n times the weight that a server would give it.
+ * <p>An average over n workers weighs them equally. So each worker multiplies its update by n times
+ * the weight that a server would give it.
  */
 public final class PeerPaces {
-  /**
-   * Peers begin their rounds themselves, so the roster cannot time an unfinished round.
-   */
+  /** Peers begin their rounds themselves, so the roster cannot time an unfinished round. */
   private static final double NO_CLOCK = Double.NaN;
 
   /**
    * What the graph and the run allow.
    *
-   * @param longest by the number of workers, the largest factor on an update, beyond which a worker would overshoot before the update spreads
+   * @param longest by the number of workers, the largest factor on an update, beyond which a worker
+   *     would overshoot before the update spreads
    * @param together the cap on the sum of all weights of a round
    * @param batches of the whole run; with a script, they are known only after its first steps
    * @param ownShards whether each worker has other data, so that all steps count alike
@@ -77,9 +78,7 @@ public final class PeerPaces {
     rules.changeSoon();
   }
 
-  /**
-   * Records the direction of a worker's update, for the agreement.
-   */
+  /** Records the direction of a worker's update, for the agreement. */
   void sketched(KnownPeer worker, byte[] sketch) {
     weighting.sketched(worker.id, sketch, worker.pace == null ? 1 : worker.pace.length());
   }
@@ -102,9 +101,7 @@ public final class PeerPaces {
     }
   }
 
-  /**
-   * See {@link PaceRules#isDue}. If paces are due, the roster is told the time of the exchange.
-   */
+  /** See {@link PaceRules#isDue}. If paces are due, the roster is told the time of the exchange. */
   boolean isDue(List<KnownPeer> heard, int live, boolean cutOff) {
     if (!rules.isDue(heard.size(), live, cutOff)) {
       return false;
@@ -114,15 +111,14 @@ public final class PeerPaces {
   }
 
   /**
-   * The time of the exchange. It is the least overhead of any worker, since that worker has waited for nobody's steps.
+   * The time of the exchange. It is the least overhead of any worker, since that worker has waited
+   * for nobody's steps.
    */
   static double exchangeSeconds(List<KnownPeer> workers) {
     return workers.stream().mapToDouble(worker -> worker.overhead).min().orElse(0);
   }
 
-  /**
-   * Lets the roster plan for these workers, including those that are left out at present.
-   */
+  /** Lets the roster plan for these workers, including those that are left out at present. */
   void replan(Collection<KnownPeer> workers) {
     roster.replan(workers, limits.batches().getAsLong(), NO_CLOCK);
   }

@@ -28,9 +28,7 @@ public record PeerProgress(
 
   public static final PeerProgress NONE = new PeerProgress(0, 0, 0, 0, List.of(), Set.of(), 0);
 
-  /**
-   * The progress of a checkpoint, or of a new run if {@code saved} is null.
-   */
+  /** The progress of a checkpoint, or of a new run if {@code saved} is null. */
   public static PeerProgress of(@Nullable ServerState saved, BatchSize batch) {
     if (saved == null) {
       return NONE;

@@ -28,9 +28,7 @@ final class PeerRounds {
   private final MailboxContext mailbox;
   private final RoundOrders orders;
 
-  /**
-   * Whether the worker must skip to the others' newest round, after joining late or returning.
-   */
+  /** Whether the worker must skip to the others' newest round, after joining late or returning. */
   private boolean behind;
 
   /** The graph has changed at least once, so workers may have different round counts. */
@@ -234,18 +232,16 @@ final class PeerRounds {
     long counted = context.round + 1;
     context.round = Math.min(plan.rounds(), Math.max(counted, othersRound));
     int sources = context.neighbourhood().from().size();
-    context
-        .effects()
-        .decided(
-            new Decision.Mixed(
-                context.self,
-                Objects.requireNonNull(report),
-                context.round,
-                fresh,
-                Math.max(0, sources - fresh),
-                method.mass(),
-                method.spread(),
-                1));
+    context.decided(
+        new Decision.Mixed(
+            context.self,
+            Objects.requireNonNull(report),
+            context.round,
+            fresh,
+            Math.max(0, sources - fresh),
+            method.mass(),
+            method.spread(),
+            1));
     context.exchange = 0;
     alone = false;
     if (plan.pace() != Pace.SYNCHRONOUS) {
@@ -275,9 +271,7 @@ final class PeerRounds {
     };
   }
 
-  /**
-   * Cancels the timeout, and expects the neighbours again if it had expired.
-   */
+  /** Cancels the timeout, and expects the neighbours again if it had expired. */
   void stopWaiting() {
     mailbox.expectsNobody = false;
     if (timerRunning) {

@@ -160,11 +160,8 @@ public final class PeerWorker implements Peer {
     bootstrap.candidates(now, context.live);
     TreeSet<PeerId> all = new TreeSet<>(now.from());
     all.addAll(now.to());
-    context
-        .effects()
-        .decided(new Decision.Rewired(context.self, context.generation, List.copyOf(all)));
+    context.decided(new Decision.Rewired(context.self, context.generation, List.copyOf(all)));
   }
-
 
   private void join() {
     context.phase = Phase.JOINING;
@@ -185,7 +182,7 @@ public final class PeerWorker implements Peer {
     Header h = pull.header();
     Outcome.Refused refusal = validator.checkRun(h);
     if (refusal != null) {
-      context.effects().decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
+      context.decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
     } else if (context.phase == Phase.JOINING) {
       bootstrap.markJoining(h.sender());
       if (bootstrap.mustSeed(context.self)) {
@@ -210,7 +207,7 @@ public final class PeerWorker implements Peer {
       }
       rounds.fallBehind();
       context.effects().cancelTimer(ASK);
-      context.effects().decided(new Decision.Joined(context.self, context.incarnation));
+      context.decided(new Decision.Joined(context.self, context.incarnation));
       answer.discard();
       rounds.startTraining();
       return;
@@ -231,7 +228,6 @@ public final class PeerWorker implements Peer {
     }
   }
 
-
   private void received(Message message) {
     switch (message) {
       case Pull p -> pulled(p);
@@ -240,9 +236,7 @@ public final class PeerWorker implements Peer {
       case KeyMessage keys -> {} // Only a server that protects pushes exchanges keys.
       case Update other -> {
         String detail = other.getClass().getSimpleName() + " (expected a message from a neighbour)";
-        context
-            .effects()
-            .decided(new Decision.Refused(other.header(), Refusal.WRONG_SHAPE, detail));
+        context.decided(new Decision.Refused(other.header(), Refusal.WRONG_SHAPE, detail));
         other.discard();
       }
     }
@@ -252,7 +246,7 @@ public final class PeerWorker implements Peer {
     Header h = update.header();
     Outcome.Refused refusal = validator.check(update, tag, values.vector());
     if (refusal != null) {
-      context.effects().decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
+      context.decided(new Decision.Refused(h, refusal.reason(), refusal.detail()));
       values.close();
     } else if (tag.isAnswer()) {
       answered((NeighbourModel) update);

@@ -13,9 +13,7 @@ final class RoundOrders {
   private double nextPosition;
   private boolean paced;
 
-  /**
-   * The finished rounds, the steps and the schedule position when the present pace began.
-   */
+  /** The finished rounds, the steps and the schedule position when the present pace began. */
   private long since;
 
   private long steps;

@@ -28,9 +28,7 @@ public record RoundReceipt(
     double share,
     boolean timedOut) {
 
-  /**
-   * Replaces impossible values, since a guest can send anything.
-   */
+  /** Replaces impossible values, since a guest can send anything. */
   public RoundReceipt {
     sketch = sketch == null || sketch.length > Sketcher.MOST_COORDINATES ? new byte[0] : sketch;
     share = share > 0 && share < 1 ? share : 1;

@@ -25,9 +25,12 @@ import org.estafette.algorithm.server.OpenSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns each peer a few rounds of the shared data in advance, so that it need not wait for the {@link RunCoordinator}.
+ * Assigns each peer a few rounds of the shared data in advance, so that it need not wait for the
+ * {@link RunCoordinator}.
  *
- * <p>While the configured workers are all there and take the same rounds, each gets the shard with its number, so the run does not depend on who reports first. Otherwise each gets the earliest steps that are left.
+ * <p>While the configured workers are all there and take the same rounds, each gets the shard with
+ * its number, so the run does not depend on who reports first. Otherwise each gets the earliest
+ * steps that are left.
  */
 final class RoundsAhead {
   /** The rounds that one worker has been assigned. */
@@ -35,9 +38,7 @@ final class RoundsAhead {
     final KnownPeer worker;
     final List<AssignedRound> rounds = new ArrayList<>();
 
-    /**
-     * Rounds that were reassigned because this worker was overdue.
-     */
+    /** Rounds that were reassigned because this worker was overdue. */
     final List<AssignedRound> overdue = new ArrayList<>();
 
     /** Batches per second; 0 before its first round. */
@@ -122,9 +123,7 @@ final class RoundsAhead {
     return round;
   }
 
-  /**
-   * Tops up the worker's assignments after one of its rounds was counted.
-   */
+  /** Tops up the worker's assignments after one of its rounds was counted. */
   void counted(PeerId worker, double at) {
     Holdings held = Objects.requireNonNull(holdings.get(worker));
     assign(held, at);
@@ -135,9 +134,7 @@ final class RoundsAhead {
         .forEach(waiting -> assign(waiting, at));
   }
 
-  /**
-   * Tops up the assignments after an unusable update. Idle workers get its samples first.
-   */
+  /** Tops up the assignments after an unusable update. Idle workers get its samples first. */
   void failed(PeerId worker, double at) {
     Holdings held = Objects.requireNonNull(holdings.get(worker));
     held.failures++;
@@ -173,9 +170,7 @@ final class RoundsAhead {
     workers.assign(worker, forWorker(held), false);
   }
 
-  /**
-   * The rounds as they are sent to their worker. Extra steps are numbered in its own data.
-   */
+  /** The rounds as they are sent to their worker. Extra steps are numbered in its own data. */
   private List<AssignedRound> forWorker(Holdings held) {
     if (!takesExtraSteps(held)) {
       return List.copyOf(held.rounds);
@@ -215,23 +210,17 @@ final class RoundsAhead {
     return ledger.earliest(coordinator.choice(worker, false));
   }
 
-  /**
-   * The whole batches that are done or assigned.
-   */
+  /** The whole batches that are done or assigned. */
   private long taken() {
     return coordinator.assignedSamples() / ledger.batch();
   }
 
-  /**
-   * The unassigned batches, of which the last may be partial.
-   */
+  /** The unassigned batches, of which the last may be partial. */
   private long batchesLeft() {
     return Math.max(0, coordinator.total() - taken());
   }
 
-  /**
-   * Whether only partial batches are left, and no worker can train on them.
-   */
+  /** Whether only partial batches are left, and no worker can train on them. */
   private boolean nobodyCanTakeTheRest(PeerId worker) {
     return holdings.values().stream()
             .allMatch(held -> held.rounds.isEmpty() && !members.divides(held.worker.id))
@@ -319,9 +308,7 @@ final class RoundsAhead {
         batch);
   }
 
-  /**
-   * Forgets all workers, after the coordinator has been restored.
-   */
+  /** Forgets all workers, after the coordinator has been restored. */
   void restore(PeerProgress progress) {
     holdings.clear();
     speeds = 0;

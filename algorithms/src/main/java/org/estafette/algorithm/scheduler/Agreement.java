@@ -7,11 +7,16 @@ import java.util.Base64;
 /**
  * Measures ρ, the mean cosine between the updates of different workers, and scales weights by it.
  *
- * <p>Updates of length 1 with a mean cosine ρ and weights w add up to a length of √(ρ·(Σw)² + (1 − ρ)·Σw²). The weights keep that at 1 or less, so that all workers together move the model no farther than one of them would. Updates that agree are thus averaged, and n that are mostly noise weigh 1/√n each. If the model overshoots, all workers push back the same way, and the weights fall.
+ * <p>Updates of length 1 with a mean cosine ρ and weights w add up to a length of √(ρ·(Σw)² + (1 −
+ * ρ)·Σw²). The weights keep that at 1 or less, so that all workers together move the model no
+ * farther than one of them would. Updates that agree are thus averaged, and n that are mostly noise
+ * weigh 1/√n each. If the model overshoots, all workers push back the same way, and the weights
+ * fall.
  */
 public final class Agreement {
   /**
-   * The state that a simulation saves. {@code slot}, {@code claim} and {@code sketch} are the sender, the relative weight and the Base64 sketch of the latest update.
+   * The state that a simulation saves. {@code slot}, {@code claim} and {@code sketch} are the
+   * sender, the relative weight and the Base64 sketch of the latest update.
    */
   public record State(double cosines, double pairs, int slot, double claim, String sketch) {}
 
@@ -22,9 +27,7 @@ public final class Agreement {
   private double lastWeight;
   private byte[] last = {};
 
-  /**
-   * The lower limit on ρ, which caps the sum of all weights.
-   */
+  /** The lower limit on ρ, which caps the sum of all weights. */
   private final double least;
 
   Agreement(double mostWeight) {
@@ -52,7 +55,8 @@ public final class Agreement {
   }
 
   /**
-   * Whether the sketches share no nonzero coordinate, as with two different fragments of the model. Their cosine says nothing about the agreement.
+   * Whether the sketches share no nonzero coordinate, as with two different fragments of the model.
+   * Their cosine says nothing about the agreement.
    */
   private static boolean areApart(byte[] a, byte[] b) {
     boolean inA = false;
@@ -67,9 +71,7 @@ public final class Agreement {
     return inA && inB;
   }
 
-  /**
-   * The cosine, or 0 if an update is zero, as many early updates are in a run with rewards.
-   */
+  /** The cosine, or 0 if an update is zero, as many early updates are in a run with rewards. */
   private static double cosine(byte[] a, byte[] b) {
     int product = 0;
     int squaresOfA = 0;
@@ -82,16 +84,12 @@ public final class Agreement {
     return product == 0 ? 0 : product / Math.sqrt((double) squaresOfA * squaresOfB);
   }
 
-  /**
-   * ρ, from {@link #least} to 1.
-   */
+  /** ρ, from {@link #least} to 1. */
   double value() {
     return Math.clamp(cosines / pairs, least, 1);
   }
 
-  /**
-   * Turns a relative weight into a final one, given the sum and the sum of squares of all.
-   */
+  /** Turns a relative weight into a final one, given the sum and the sum of squares of all. */
   double weight(double relative, double sum, double squares) {
     return relative / Math.sqrt(squares + value() * (sum * sum - squares));
   }

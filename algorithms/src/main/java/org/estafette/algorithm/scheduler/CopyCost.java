@@ -8,18 +8,18 @@ import static org.estafette.algorithm.scheduler.Constants.SHARE_AMONG_SEVERAL;
 import static org.estafette.algorithm.scheduler.Constants.USUAL_SHARE;
 
 /**
- * The time in which a worker copies its parameters from and to its device. Overlap cannot hide that time, because the steps stop, and a server cannot measure it.
+ * The time in which a worker copies its parameters from and to its device. Overlap cannot hide that
+ * time, because the steps stop, and a server cannot measure it.
  *
- * <p>With more than 8 million parameters, a lone worker's rounds therefore grow, to at least 9 s for 132 MB. Among several workers, frequent merging comes first.
+ * <p>With more than 8 million parameters, a lone worker's rounds therefore grow, to at least 9 s
+ * for 132 MB. Among several workers, frequent merging comes first.
  */
 record CopyCost(long parameters) {
   double seconds() {
     return parameters < MANY_PARAMETERS ? 0 : COPY_SECONDS * parameters;
   }
 
-  /**
-   * The exchange time, in seconds, that makes rounds as long as a lone worker's copies need.
-   */
+  /** The exchange time, in seconds, that makes rounds as long as a lone worker's copies need. */
   double alone() {
     return USUAL_SHARE * seconds() / SHARE_ALONE;
   }

@@ -25,9 +25,13 @@ import org.estafette.algorithm.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the direct exchange: whether a server's workers use it, who takes part, who owns a slice, and the timeouts. The exchange is a reduce-scatter, in which each owner sums one slice of all pushes, and an all-gather of those sums. Compression and round length then follow from its time, as from that of any link. All times are in seconds.
+ * Plans the direct exchange: whether a server's workers use it, who takes part, who owns a slice,
+ * and the timeouts. The exchange is a reduce-scatter, in which each owner sums one slice of all
+ * pushes, and an all-gather of those sums. Compression and round length then follow from its time,
+ * as from that of any link. All times are in seconds.
  *
- * <p>The direct exchange is tried first, because it also measures the server's bandwidth. Workers then go through the server for as long as that is faster.
+ * <p>The direct exchange is tried first, because it also measures the server's bandwidth. Workers
+ * then go through the server for as long as that is faster.
  */
 public final class DirectPlan {
 
@@ -35,9 +39,7 @@ public final class DirectPlan {
   private final Map<PeerId, Reliability> owners = new HashMap<>();
   private final Deque<Times> recent = new ArrayDeque<>();
 
-  /**
-   * For each member that was left out, the pushes that it has sent to the server since.
-   */
+  /** For each member that was left out, the pushes that it has sent to the server since. */
   private final Map<PeerId, Integer> unproven = new HashMap<>();
 
   /** The factor by which the way through the server must seem faster. */
@@ -59,7 +61,8 @@ public final class DirectPlan {
   public record Times(Transfer whole, double ofSum, double ofServer, int members) {
 
     /**
-     * Caps the time of the last sum, because a wait for a failed member says nothing about the bandwidth.
+     * Caps the time of the last sum, because a wait for a failed member says nothing about the
+     * bandwidth.
      */
     public static Times of(double bits, double last, double ofSum, double ofServer, int members) {
       return new Times(
@@ -71,7 +74,8 @@ public final class DirectPlan {
   }
 
   /**
-   * A worker's failures as a member or as an owner. Its pauses are forgiven once it has worked for longer than the next one would last.
+   * A worker's failures as a member or as an owner. Its pauses are forgiven once it has worked for
+   * longer than the next one would last.
    */
   private static final class Reliability {
     int exchanges;
@@ -89,9 +93,7 @@ public final class DirectPlan {
     return new DirectPlan(MARGIN);
   }
 
-  /**
-   * A plan that keeps to the direct exchange, whatever the server's bandwidth.
-   */
+  /** A plan that keeps to the direct exchange, whatever the server's bandwidth. */
   public static DirectPlan alwaysDirect() {
     return new DirectPlan(Double.POSITIVE_INFINITY);
   }
@@ -105,23 +107,17 @@ public final class DirectPlan {
     return recent.isEmpty() ? null : recent.getLast().whole();
   }
 
-  /**
-   * Whether the worker may take part. Otherwise it uses the server, with its own compression.
-   */
+  /** Whether the worker may take part. Otherwise it uses the server, with its own compression. */
   public boolean admits(PeerId worker, double now) {
     return isBack(members.get(worker), now) && !unproven.containsKey(worker);
   }
 
-  /**
-   * Records a push that the worker has sent straight to the server.
-   */
+  /** Records a push that the worker has sent straight to the server. */
   public void pushedAlone(PeerId worker) {
     unproven.computeIfPresent(worker, (_, pushes) -> pushes + 1);
   }
 
-  /**
-   * Whether any worker has yet to show that its link is fast enough for it to return.
-   */
+  /** Whether any worker has yet to show that its link is fast enough for it to return. */
   public boolean awaitsProof() {
     return !unproven.isEmpty();
   }
@@ -137,9 +133,7 @@ public final class DirectPlan {
     }
   }
 
-  /**
-   * Compares the times per bit. An exchange that carried more bits never counts as slower.
-   */
+  /** Compares the times per bit. An exchange that carried more bits never counts as slower. */
   private static boolean isSlower(Transfer one, Transfer other, double factor) {
     return one.bits() <= other.bits()
         && one.seconds() / one.bits() > factor * other.seconds() / other.bits();
@@ -170,16 +164,12 @@ public final class DirectPlan {
     }
   }
 
-  /**
-   * Records whether an owner's sum was as complete, and as widely delivered, as the other sums.
-   */
+  /** Records whether an owner's sum was as complete, and as widely delivered, as the other sums. */
   public void summed(PeerId owner, boolean complete, double now) {
     count(owners, owner, complete ? 0 : 1, now);
   }
 
-  /**
-   * Records a missing sum. It holds up a part of every push, so one failure pauses its owner.
-   */
+  /** Records a missing sum. It holds up a part of every push, so one failure pauses its owner. */
   public void failed(PeerId owner, double now) {
     count(owners, owner, EXCHANGES_IN_A_ROW, now);
   }
@@ -220,23 +210,17 @@ public final class DirectPlan {
     return cold ? COLD_SECONDS : LEAST_LATE;
   }
 
-  /**
-   * The timeout for a slice or a sum with so many bits per parameter. Both load a link alike.
-   */
+  /** The timeout for a slice or a sum with so many bits per parameter. Both load a link alike. */
   public double patience(double bits, double slack) {
     return slack + LATE_SLICE * longest(bits, Times::ofSum).orElse(NOTABLE_SECONDS);
   }
 
-  /**
-   * The timeout for the remaining sums, if the first half took {@code seconds}.
-   */
+  /** The timeout for the remaining sums, if the first half took {@code seconds}. */
   public static double afterHalf(double seconds, double slack) {
     return slack + LATE_SUM * seconds;
   }
 
-  /**
-   * The timeout for the first half of the sums; infinite until an exchange has been timed.
-   */
+  /** The timeout for the first half of the sums; infinite until an exchange has been timed. */
   public double limit(double bits, double slack) {
     return 2 * slack
         + USUAL_FACTOR
@@ -244,7 +228,8 @@ public final class DirectPlan {
   }
 
   /**
-   * The longest recent time, scaled to {@code bits}. Fewer bits may save no time, and more bits cost at worst in proportion.
+   * The longest recent time, scaled to {@code bits}. Fewer bits may save no time, and more bits
+   * cost at worst in proportion.
    */
   private OptionalDouble longest(double bits, ToDoubleFunction<Times> seconds) {
     return recent.stream()

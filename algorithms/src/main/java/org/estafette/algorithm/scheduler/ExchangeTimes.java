@@ -12,9 +12,7 @@ import org.estafette.algorithm.PeerId;
 public record ExchangeTimes(double fastestStep, Map<PeerId, Transfer> ofWorkers) {
   public static final ExchangeTimes NONE = new ExchangeTimes(Double.NaN, Map.of());
 
-  /**
-   * The seconds for a float32 model on the worker's link, in one direction; NaN if unknown.
-   */
+  /** The seconds for a float32 model on the worker's link, in one direction; NaN if unknown. */
   public double modelSeconds(PeerId worker) {
     Transfer exchange = ofWorkers.get(worker);
     return exchange == null
@@ -25,9 +23,7 @@ public record ExchangeTimes(double fastestStep, Map<PeerId, Transfer> ofWorkers)
             / (Double.isNaN(exchange.bits()) ? 1 : exchange.bits());
   }
 
-  /**
-   * Whether a float32 model takes the worker's link over ten steps, and over a second.
-   */
+  /** Whether a float32 model takes the worker's link over ten steps, and over a second. */
   public boolean isSlowForModels(PeerId worker) {
     return modelSeconds(worker) > Math.max(1, 10 * fastestStep);
   }

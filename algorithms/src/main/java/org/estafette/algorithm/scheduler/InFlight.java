@@ -3,21 +3,19 @@ package org.estafette.algorithm.scheduler;
 import java.util.List;
 
 /**
- * A round's relative weight, and the highest totals of the relative weights that were in flight together with it. Dividing by these totals bounds all pushes that are in flight at any one moment, whoever joins later, and however wrong the measured speeds were.
+ * A round's relative weight, and the highest totals of the relative weights that were in flight
+ * together with it. Dividing by these totals bounds all pushes that are in flight at any one
+ * moment, whoever joins later, and however wrong the measured speeds were.
  */
 public final class InFlight {
   private double own;
   private double sum;
   private double squares;
 
-  /**
-   * Whether a push has been weighed without leaving this round the majority of the weight.
-   */
+  /** Whether a push has been weighed without leaving this round the majority of the weight. */
   boolean outweighed;
 
-  /**
-   * The cap on this round's weight while another worker's much longer round has the majority.
-   */
+  /** The cap on this round's weight while another worker's much longer round has the majority. */
   double room = 1;
 
   /** Gives the round that a worker has just begun its relative weight. */
@@ -73,9 +71,7 @@ public final class InFlight {
     return own;
   }
 
-  /**
-   * The highest sum of the relative weights in flight during the round.
-   */
+  /** The highest sum of the relative weights in flight during the round. */
   public double sum() {
     return sum;
   }

@@ -7,12 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.Level;
 
-/**
- * The compression levels among which a {@link Link} chooses, from the most bytes to the fewest.
- */
+/** The compression levels among which a {@link Link} chooses, from the most bytes to the fewest. */
 final class Levels {
   /**
-   * In short rounds, the bits fall to one before any fragments are sent. Float32 is no choice, because a worker that has compressed must still send its accumulated error.
+   * In short rounds, the bits fall to one before any fragments are sent. Float32 is no choice,
+   * because a worker that has compressed must still send its accumulated error.
    */
   static final List<Level> SHORT =
       List.of(
@@ -23,7 +22,8 @@ final class Levels {
   /**
    * In {@link LongRounds}, the bits fall to two, and the fragments then get smaller.
    *
-   * @param cycle the steps in which each fragment should be sent once. It grows until the copies cost little
+   * @param cycle the steps in which each fragment should be sent once. It grows until the copies
+   *     cost little
    * @param copies the seconds that a worker's copies of a whole model take
    * @param round the seconds of a round, in which one fragment travels
    */

@@ -17,16 +17,20 @@ import org.estafette.algorithm.Level;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses compression and overlap for one worker from the measured times of its link, and adapts when they change. It takes the first of the {@link Levels} whose transfer is short enough. Processor time counts only towards the length of rounds.
+ * Chooses compression and overlap for one worker from the measured times of its link, and adapts
+ * when they change. It takes the first of the {@link Levels} whose transfer is short enough.
+ * Processor time counts only towards the length of rounds.
  */
 public final class Link {
 
   /**
-   * The recent changes of the bits, by which failed rises back off. Links let short bursts through at once, so small exchanges can overstate the bandwidth.
+   * The recent changes of the bits, by which failed rises back off. Links let short bursts through
+   * at once, so small exchanges can overstate the bandwidth.
    *
    * @param rose whether the latest change was to more bits
    * @param since the exchanges since that change
-   * @param pause the exchanges that must pass before the bits may rise, unless the link gets much faster
+   * @param pause the exchanges that must pass before the bits may rise, unless the link gets much
+   *     faster
    * @param promise the seconds of an exchange before the latest rise
    */
   public record Changes(boolean rose, long since, long pause, double promise) {
@@ -49,9 +53,7 @@ public final class Link {
     }
   }
 
-  /**
-   * The state that a simulation saves.
-   */
+  /** The state that a simulation saves. */
   public record State(
       List<Double> recent,
       @Nullable Transfer measured,
@@ -72,31 +74,21 @@ public final class Link {
 
   private double shortestOverlap;
 
-  /**
-   * The seconds of a round, as the latest plan of long rounds has assumed them.
-   */
+  /** The seconds of a round, as the latest plan of long rounds has assumed them. */
   private double round;
 
   private boolean mayFollow;
 
-  /**
-   * Whether the worker has been asked to compress although its link is fast enough for float32.
-   */
+  /** Whether the worker has been asked to compress although its link is fast enough for float32. */
   private boolean asked;
 
-  /**
-   * The consecutive plans at which a follower's exchanges took far longer than the others'.
-   */
+  /** The consecutive plans at which a follower's exchanges took far longer than the others'. */
   private int slowRounds;
 
-  /**
-   * Whether the latest exchange was direct. A simulation with such exchanges is never saved.
-   */
+  /** Whether the latest exchange was direct. A simulation with such exchanges is never saved. */
   private boolean direct;
 
-  /**
-   * The seconds that the worker's copies add to an exchange that it does not overlap.
-   */
+  /** The seconds that the worker's copies add to an exchange that it does not overlap. */
   private double copies;
 
   public Link(LinkTimes times) {
@@ -133,9 +125,7 @@ public final class Link {
     return plan != null && plan.level().isLong();
   }
 
-  /**
-   * Adopts the others' plan, since the answers to this worker may wait for their exchanges.
-   */
+  /** Adopts the others' plan, since the answers to this worker may wait for their exchanges. */
   void follow(LinkPlan usual) {
     Transfer own = times.usual;
     boolean slow =
@@ -146,9 +136,7 @@ public final class Link {
     plan = usual;
   }
 
-  /**
-   * Records whether the worker takes part in the direct exchange.
-   */
+  /** Records whether the worker takes part in the direct exchange. */
   public void direct(boolean is) {
     direct = is;
   }
@@ -166,9 +154,7 @@ public final class Link {
     return mayOverlap;
   }
 
-  /**
-   * The fewest seconds of an overlapped round that make up for the worker's copies.
-   */
+  /** The fewest seconds of an overlapped round that make up for the worker's copies. */
   public double shortestOverlap() {
     return shortestOverlap;
   }
@@ -187,9 +173,7 @@ public final class Link {
     return plan != null && plan.overlaps() ? Math.max(plan.seconds(), shortestOverlap) : 0;
   }
 
-  /**
-   * Records an exchange whose time includes no wait for another worker's steps.
-   */
+  /** Records an exchange whose time includes no wait for another worker's steps. */
   public void record(Transfer exchange) {
     if (exchange.isPlausible()) {
       changes = changes.after(Objects.requireNonNullElse(times.usual, exchange), exchange.bits());
@@ -269,7 +253,8 @@ public final class Link {
   }
 
   /**
-   * The transfer time of a whole model in two bits, there and back, in seconds; 0 if the link needs no compression, or has not been measured.
+   * The transfer time of a whole model in two bits, there and back, in seconds; 0 if the link needs
+   * no compression, or has not been measured.
    */
   double bulk(double step) {
     Transfer known = times.usual;
@@ -289,7 +274,8 @@ public final class Link {
   }
 
   /**
-   * An overlapped plan with the first level whose transfer stays within its limit, or else with the last level; null until an exchange and a step have been measured.
+   * An overlapped plan with the first level whose transfer stays within its limit, or else with the
+   * last level; null until an exchange and a step have been measured.
    *
    * @param guess the seconds to assume if the latency is not known yet
    */

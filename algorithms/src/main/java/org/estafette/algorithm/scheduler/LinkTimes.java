@@ -6,9 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Estimates the time of an exchange over one link. All times are in seconds.
- */
+/** Estimates the time of an exchange over one link. All times are in seconds. */
 public class LinkTimes {
   /**
    * What a simulation saves of the latest round.
@@ -20,9 +18,7 @@ public class LinkTimes {
   /** The latest exchanges, which all had the same bits. */
   final Deque<Double> recent = new ArrayDeque<>();
 
-  /**
-   * The median of the latest exchanges.
-   */
+  /** The median of the latest exchanges. */
   @Nullable Transfer usual;
 
   /** The part of an exchange that fewer bits do not save; NaN until two levels have been tried. */
@@ -34,9 +30,7 @@ public class LinkTimes {
   private double overhead;
   private double latest;
 
-  /**
-   * Records an exchange whose time includes no wait for another worker's steps.
-   */
+  /** Records an exchange whose time includes no wait for another worker's steps. */
   final void record(Transfer exchange) {
     if (!exchange.isPlausible()) {
       return;
@@ -67,16 +61,12 @@ public class LinkTimes {
     latest = Double.isNaN(exchange) ? latest : exchange;
   }
 
-  /**
-   * Records the processor time of an exchange, at both ends together.
-   */
+  /** Records the processor time of an exchange, at both ends together. */
   public final void computes(double seconds) {
     computing = seconds;
   }
 
-  /**
-   * Whether processor time is more than half of an exchange.
-   */
+  /** Whether processor time is more than half of an exchange. */
   final boolean isMostlyComputing() {
     return usual != null && computing > usual.seconds() / 2;
   }
@@ -86,16 +76,12 @@ public class LinkTimes {
     return overhead;
   }
 
-  /**
-   * The time of the latest exchange, whether or not it was overlapped.
-   */
+  /** The time of the latest exchange, whether or not it was overlapped. */
   public final double latest() {
     return latest;
   }
 
-  /**
-   * The usual time of an exchange, even an overlapped one; 0 if it is not known.
-   */
+  /** The usual time of an exchange, even an overlapped one; 0 if it is not known. */
   public double usualSeconds() {
     return usual == null ? 0 : usual.seconds();
   }

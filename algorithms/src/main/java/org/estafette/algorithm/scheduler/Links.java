@@ -6,15 +6,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the workers' links. This is the roster's only difference between a server's workers, which have a link each, and peers, which all wait for one exchange.
+ * Plans the workers' links. This is the roster's only difference between a server's workers, which
+ * have a link each, and peers, which all wait for one exchange.
  */
 sealed interface Links permits OwnLinks, SharedLink {
   /** Null for a peer, and until the worker's exchanges have been measured. */
   @Nullable LinkPlan plan(TimedWorker worker);
 
-  /**
-   * Returns the pace with the exchange times of the worker's link.
-   */
+  /** Returns the pace with the exchange times of the worker's link. */
   Pace over(TimedWorker worker, Pace pace);
 
   /**

@@ -7,16 +7,16 @@ import static org.estafette.algorithm.scheduler.Constants.MANY_CYCLES;
 import static org.estafette.algorithm.scheduler.Constants.MOMENTUM;
 
 /**
- * The outer step of a run whose workers follow their own steps for a while, as in DiLoCo (arXiv 2311.08105). A mean of such pushes is less noisy than one of single steps, so the model follows it with momentum, and somewhat farther than the {@link Agreement} alone would allow.
+ * The outer step of a run whose workers follow their own steps for a while, as in DiLoCo (arXiv
+ * 2311.08105). A mean of such pushes is less noisy than one of single steps, so the model follows
+ * it with momentum, and somewhat farther than the {@link Agreement} alone would allow.
  *
  * @param momentum β; 0 if rounds are short
  * @param gain the total movement that a push causes, relative to its weight by agreement
  * @param inFragments whether the fragments of the model take turns
  */
 public record LongRounds(double momentum, double gain, boolean inFragments) {
-  /**
-   * Short rounds need no outer momentum, because the inner optimizer's momentum spans them.
-   */
+  /** Short rounds need no outer momentum, because the inner optimizer's momentum spans them. */
   public static final LongRounds NONE = new LongRounds(0, 1, false);
 
   /**

@@ -85,23 +85,20 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
     return shareOf(crowd, Link::takesTurns) >= COSTLY_SHARE ? usual.level().fragments() : 1;
   }
 
-  /**
-   * The longest {@link Link#bulk}, in steps, with which long rounds beat short ones.
-   */
+  /** The longest {@link Link#bulk}, in steps, with which long rounds beat short ones. */
   private static double ofLongestCycle(double runSteps) {
     double usual = Math.min(FILL * LONG_CYCLE, runSteps / FEWEST_CYCLES);
     return Math.max(Math.max(ofShortestCycle(runSteps), usual), runSteps / FEWEST_LONG_CYCLES);
   }
 
-  /**
-   * The longest {@link Link#bulk}, in steps, that the shortest cycle hides and the run allows.
-   */
+  /** The longest {@link Link#bulk}, in steps, that the shortest cycle hides and the run allows. */
   private static double ofShortestCycle(double runSteps) {
     return Math.min(FILL * SHORTEST_CYCLE, runSteps / FEWEST_BULKS);
   }
 
   /**
-   * The first steps from random weights do not count towards the limit, because they gain little from further samples, and lose much by stale ones.
+   * The first steps from random weights do not count towards the limit, because they gain little
+   * from further samples, and lose much by stale ones.
    */
   @Override
   public Map<TimedWorker, Wait> tooSlow(
@@ -127,16 +124,15 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
     return waits;
   }
 
-  /**
-   * The share of the total speed that belongs to the workers whose links match.
-   */
+  /** The share of the total speed that belongs to the workers whose links match. */
   private static double shareOf(List<? extends TimedWorker> crowd, Predicate<Link> which) {
     return crowd.stream().filter(w -> which.test(w.link())).mapToDouble(TimedWorker::speed).sum()
         / crowd.stream().mapToDouble(TimedWorker::speed).sum();
   }
 
   /**
-   * The median plan among the links that need fragments, or among their followers if no link does; null if no worker can send fragments.
+   * The median plan among the links that need fragments, or among their followers if no link does;
+   * null if no worker can send fragments.
    */
   private static @Nullable LinkPlan usualPlan(List<? extends TimedWorker> crowd) {
     List<Link> links = crowd.stream().map(TimedWorker::link).filter(Link::takesTurns).toList();

@@ -9,9 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param fixedShare the share of that time that a smaller batch does not save
  * @param parts into which the worker can divide a batch; 1 if it takes only whole ones
  * @param exchange the time that sending an update and receiving the answer add to a round
- * @param punctual whether its update arrives when it is expected. That is not so if its steps vary widely
+ * @param punctual whether its update arrives when it is expected. That is not so if its steps vary
+ *     widely
  * @param mayWait whether the run can do without it, and its speed is measured well enough to say so
- * @param leastStep a lower bound on an unknown step, from the time that the worker's first round has taken so far; infinite if no help can be expected from the worker
+ * @param leastStep a lower bound on an unknown step, from the time that the worker's first round
+ *     has taken so far; infinite if no help can be expected from the worker
  * @param hidden the time of an overlapped exchange. The worker's rounds cannot be shorter
  * @param direct whether it takes part in the direct exchange, whose members must all send at once
  */
@@ -37,9 +39,7 @@ public record Pace(
     return new Work(1, 1.0 / parts);
   }
 
-  /**
-   * Rounds a share of a batch up to one that the worker can take.
-   */
+  /** Rounds a share of a batch up to one that the worker can take. */
   double roundUp(double share) {
     return Math.ceil(share * parts - TIE) / parts;
   }
@@ -59,9 +59,7 @@ public record Pace(
     return Math.max(seconds(work) + exchange, hidden);
   }
 
-  /**
-   * The most work that the worker can do in that time; null if even the smallest takes longer.
-   */
+  /** The most work that the worker can do in that time; null if even the smallest takes longer. */
   public @Nullable Work fit(double seconds) {
     double steps = Math.min(seconds / step + TIE, Integer.MAX_VALUE - 1);
     if (!(steps > 0)) {
@@ -76,9 +74,7 @@ public record Pace(
     return whole == 0 ? null : Work.whole(whole);
   }
 
-  /**
-   * This pace for a smaller batch, whose size is the nearest share that the worker can take.
-   */
+  /** This pace for a smaller batch, whose size is the nearest share that the worker can take. */
   Pace withBatch(double share) {
     int fewer = Math.clamp(Math.round(share * parts), 1, parts);
     if (fewer == parts) {
@@ -106,9 +102,7 @@ public record Pace(
     return new Pace(step, fixedShare, parts, exchange, punctual, mayWait, leastStep, hidden, is);
   }
 
-  /**
-   * This pace for a worker that may be told to wait, however little is known of its steps.
-   */
+  /** This pace for a worker that may be told to wait, however little is known of its steps. */
   Pace dispensable() {
     return new Pace(step, fixedShare, parts, exchange, punctual, true, leastStep, hidden, direct);
   }

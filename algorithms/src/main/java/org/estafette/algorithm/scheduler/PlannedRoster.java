@@ -16,11 +16,13 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The roster of runs with weights by agreement. It gives each worker the samples that fit into a round of the {@link RoundLength}, and lets those workers wait that would do more harm than good.
+ * The roster of runs with weights by agreement. It gives each worker the samples that fit into a
+ * round of the {@link RoundLength}, and lets those workers wait that would do more harm than good.
  */
 final class PlannedRoster extends Roster {
   /**
-   * Orders workers by speed. An active worker beats an equally fast waiting one, since it has the model.
+   * Orders workers by speed. An active worker beats an equally fast waiting one, since it has the
+   * model.
    */
   static final Comparator<TimedWorker> BY_MERIT =
       Comparator.comparingDouble(worker -> worker.speed() / marginOf(worker));
@@ -30,18 +32,14 @@ final class PlannedRoster extends Roster {
 
   private final int parts;
 
-  /**
-   * The fastest worker's least share of a batch; below 1 only if the workers split one batch.
-   */
+  /** The fastest worker's least share of a batch; below 1 only if the workers split one batch. */
   private final double leastShare;
 
   private final RoundLength length;
   private final Links links;
   private final int places;
 
-  /**
-   * The workers that wait because their link is too slow or the graph is full.
-   */
+  /** The workers that wait because their link is too slow or the graph is full. */
   private final Map<TimedWorker, Wait> excluded = new HashMap<>();
 
   /**
@@ -86,9 +84,7 @@ final class PlannedRoster extends Roster {
     return marginOf(worker);
   }
 
-  /**
-   * A worker that is barely fast enough would come and go, so it must be faster to return.
-   */
+  /** A worker that is barely fast enough would come and go, so it must be faster to return. */
   static double marginOf(TimedWorker worker) {
     return worker.setAside() != null ? MARGIN : 1;
   }
@@ -138,7 +134,8 @@ final class PlannedRoster extends Roster {
   }
 
   /**
-   * The workers' paces on that share of a batch. Excluded workers count as unmeasured, so that the plan does not rely on them.
+   * The workers' paces on that share of a batch. Excluded workers count as unmeasured, so that the
+   * plan does not rely on them.
    */
   private List<Pace> paces(List<? extends TimedWorker> workers, double share, double now) {
     return workers.stream()
@@ -154,7 +151,9 @@ final class PlannedRoster extends Roster {
   }
 
   /**
-   * The share of the split batch that the fastest worker takes, in whole samples. The total batch shrinks as workers are added, because early updates agree so much that only shorter steps gain time.
+   * The share of the split batch that the fastest worker takes, in whole samples. The total batch
+   * shrinks as workers are added, because early updates agree so much that only shorter steps gain
+   * time.
    */
   private double shareOfFastest(List<Pace> paces, long batches) {
     RoundPlan free = RoundPlan.free(paces, batches);
@@ -173,7 +172,9 @@ final class PlannedRoster extends Roster {
   }
 
   /**
-   * What a worker adds to the split batch, where the fastest adds 1. The ratio of speeds is squared, because a slower worker brings fewer samples, and each of them counts less. A worker in its first round counts as fast for as long as it may still turn out to be.
+   * What a worker adds to the split batch, where the fastest adds 1. The ratio of speeds is
+   * squared, because a slower worker brings fewer samples, and each of them counts less. A worker
+   * in its first round counts as fast for as long as it may still turn out to be.
    */
   private static double help(Pace pace, Pace fastest) {
     double step = pace.known() ? pace.step() : Math.max(pace.leastStep(), fastest.step());

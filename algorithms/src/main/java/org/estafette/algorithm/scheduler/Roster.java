@@ -8,7 +8,9 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, for a server and for peers, what each worker's step and exchange cost, what work it gets next, how it compresses, and who waits. Runs with weights by agreement use {@link PlannedRoster}, and all others the package {@code fixed}. All times are in seconds.
+ * Decides, for a server and for peers, what each worker's step and exchange cost, what work it gets
+ * next, how it compresses, and who waits. Runs with weights by agreement use {@link PlannedRoster},
+ * and all others the package {@code fixed}. All times are in seconds.
  */
 public abstract class Roster {
   protected final LocalSteps schedule;
@@ -20,9 +22,7 @@ public abstract class Roster {
 
   // What a step and an exchange cost.
 
-  /**
-   * Creates the link of a new worker.
-   */
+  /** Creates the link of a new worker. */
   public abstract Link newLink();
 
   /**
@@ -34,9 +34,7 @@ public abstract class Roster {
   public abstract void stepped(
       TimedWorker worker, RoundReport report, double share, double overhead);
 
-  /**
-   * Records the time of the exchange in a round of peers.
-   */
+  /** Records the time of the exchange in a round of peers. */
   public abstract void exchanged(double seconds);
 
   /** The worker's step and link, as they have been measured. */
@@ -44,16 +42,15 @@ public abstract class Roster {
     return pace(worker, 0);
   }
 
-  /**
-   * The worker's pace, given a lower bound on the time of its step.
-   */
+  /** The worker's pace, given a lower bound on the time of its step. */
   protected abstract Pace pace(TimedWorker worker, double leastStep);
 
   /** The factor on a worker's step in the decision whether it waits. */
   protected abstract double margin(TimedWorker worker);
 
   /**
-   * The pace by which the worker may have to wait. An unfinished round counts too, because it shows that a worker is slow before its push does.
+   * The pace by which the worker may have to wait. An unfinished round counts too, because it shows
+   * that a worker is slow before its push does.
    */
   protected final Pace paceAt(TimedWorker worker, double now) {
     Pace pace = pace(worker, leastStep(worker, now, 0));
@@ -70,7 +67,8 @@ public abstract class Roster {
   }
 
   /**
-   * The pace on which a plan may rely. A suspect or overtaken worker counts as unmeasured, so that it does not displace the sound workers.
+   * The pace on which a plan may rely. A suspect or overtaken worker counts as unmeasured, so that
+   * it does not displace the sound workers.
    */
   protected final Pace paceToPlan(TimedWorker worker, double now) {
     // A worker that waits for its link keeps its speed. Otherwise the run would look longer, the
@@ -96,9 +94,7 @@ public abstract class Roster {
     plan = saved;
   }
 
-  /**
-   * Why the worker must wait under the latest plan; null if it may train.
-   */
+  /** Why the worker must wait under the latest plan; null if it may train. */
   public @Nullable Wait review(TimedWorker worker, double now) {
     if (!plan.waits(paceAt(worker, now))) {
       return null;
@@ -138,9 +134,7 @@ public abstract class Roster {
   /** A worker's work in a round of its own. */
   protected abstract Work ownWork(Pace pace, LocalSteps.Situation situation);
 
-  /**
-   * Creates the rules for when peers are told their new work.
-   */
+  /** Creates the rules for when peers are told their new work. */
   public abstract PaceRules paceRules();
 
   // Compression and overlap.
@@ -148,18 +142,12 @@ public abstract class Roster {
   /** The worker's bits and overlap; null if the roster has not chosen them. */
   public abstract @Nullable LinkPlan link(TimedWorker worker);
 
-  /**
-   * The cost of the worker's exchange with a server, as {@link LinkTerms} defines it.
-   */
+  /** The cost of the worker's exchange with a server, as {@link LinkTerms} defines it. */
   public abstract double cost(ScheduledWorker worker, LinkTerms terms);
 
-  /**
-   * Whether a server's worker overlaps its exchanges, from this round of so many steps on.
-   */
+  /** Whether a server's worker overlaps its exchanges, from this round of so many steps on. */
   public abstract boolean overlaps(ScheduledWorker worker, int steps, LinkTerms terms);
 
-  /**
-   * How a compressing worker is to encode the push of that turn; null if the worker chooses.
-   */
+  /** How a compressing worker is to encode the push of that turn; null if the worker chooses. */
   public abstract @Nullable PushFormat format(TimedWorker worker, long turn);
 }

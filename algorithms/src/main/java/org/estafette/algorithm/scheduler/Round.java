@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param assignedAt when the round was first sent
  * @param prefetched whether it was assigned together with the previous round
  * @param overlaps whether the worker's rounds overlap its exchanges from this one on
- * @param fixedOrder the order to repeat if the worker asks again; null if the round may then move to the schedule's current position
+ * @param fixedOrder the order to repeat if the worker asks again; null if the round may then move
+ *     to the schedule's current position
  */
 public record Round(
     int steps,

@@ -20,12 +20,12 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses how long a common round lasts. A longer round wastes less time on rounding and exchanges, and has room for slower workers. In a shorter round, each sample teaches more. This class rates a few lengths, and takes the one with which the run learns fastest.
+ * Chooses how long a common round lasts. A longer round wastes less time on rounding and exchanges,
+ * and has room for slower workers. In a shorter round, each sample teaches more. This class rates a
+ * few lengths, and takes the one with which the run learns fastest.
  */
 final class RoundLength {
-  /**
-   * The parts of a step for which the fastest worker may idle, so that slower ones fit in.
-   */
+  /** The parts of a step for which the fastest worker may idle, so that slower ones fit in. */
   private static final double[] SLACKS = {0, SLACK / 2, SLACK};
 
   /** A length, and how fast the run learns with it. */
@@ -77,9 +77,7 @@ final class RoundLength {
     return free.withRound(timing, best.steps(), best.seconds(), tolerated(paces, fastest));
   }
 
-  /**
-   * Long rounds for the only worker that is not waiting, since it has nobody to merge with.
-   */
+  /** Long rounds for the only worker that is not waiting, since it has nobody to merge with. */
   private RoundPlan aloneForNow(RoundPlan free, Pace worker) {
     int usual =
         Math.max(stepsForLink(worker, worker), stepsToHide(worker, worker, free.runSteps()));
@@ -91,7 +89,8 @@ final class RoundLength {
   }
 
   /**
-   * The longest round, in seconds, with which a worker still takes part. Among many equal workers the fastest is only the luckiest, so the limit follows the median of those that resemble it.
+   * The longest round, in seconds, with which a worker still takes part. Among many equal workers
+   * the fastest is only the luckiest, so the limit follows the median of those that resemble it.
    */
   private static double tolerated(List<Pace> paces, Pace fastest) {
     double[] alike =
@@ -103,9 +102,7 @@ final class RoundLength {
     return CHANCE * alike[(alike.length - 1) / 2] + fastest.exchange();
   }
 
-  /**
-   * The fewest steps of the fastest worker that justify waiting for this worker's exchange.
-   */
+  /** The fewest steps of the fastest worker that justify waiting for this worker's exchange. */
   private int stepsForLink(Pace pace, Pace fastest) {
     double speed = 1 / fastest.step();
     return schedule.steps(
@@ -182,7 +179,8 @@ final class RoundLength {
   }
 
   /**
-   * A worker's work in a synchronous round; null if it would wait. A worker that must take part holds up the round instead.
+   * A worker's work in a synchronous round; null if it would wait. A worker that must take part
+   * holds up the round instead.
    */
   private static @Nullable Work workOrWait(Pace pace, double seconds) {
     Work work = pace.fit(seconds - pace.exchange());

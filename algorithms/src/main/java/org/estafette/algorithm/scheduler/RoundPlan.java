@@ -19,7 +19,8 @@ import java.util.List;
  * @param workers of the run, including those that wait
  * @param share of a batch that the fastest worker takes in a step
  * @param longestExchange a worker whose exchange takes more seconds than this waits; 0 for no limit
- * @param fragments the number of fragments that most workers send in turn, if the run takes {@link LongRounds}; otherwise 1
+ * @param fragments the number of fragments that most workers send in turn, if the run takes {@link
+ *     LongRounds}; otherwise 1
  */
 public record RoundPlan(
     Timing timing,
@@ -67,7 +68,8 @@ public record RoundPlan(
   }
 
   /**
-   * The limit on an exchange. The fastest worker never waits, so any link that is about as good as its own will do.
+   * The limit on an exchange. The fastest worker never waits, so any link that is about as good as
+   * its own will do.
    */
   private static double longestExchange(List<Pace> paces, double fastestStep, double runSteps) {
     double own =
@@ -146,7 +148,8 @@ public record RoundPlan(
   }
 
   /**
-   * The seconds that are compared with the limit. The exchange counts only in synchronous rounds, since a worker with rounds of its own makes them long enough for its link.
+   * The seconds that are compared with the limit. The exchange counts only in synchronous rounds,
+   * since a worker with rounds of its own makes them long enough for its link.
    */
   double shortest(Pace pace) {
     Work least = pace.smallest();

@@ -11,9 +11,7 @@ public interface ScheduledWorkers {
   /** The number of those that are {@linkplain ScheduledWorker#active active}. */
   int count();
 
-  /**
-   * The steps per second of the fastest active worker; NaN if no speed is known.
-   */
+  /** The steps per second of the fastest active worker; NaN if no speed is known. */
   double fastestSpeed();
 
   /** The fastest active worker's share of the total speed of all that are active. */
@@ -22,9 +20,7 @@ public interface ScheduledWorkers {
   /** The steps that are in the model. */
   long stepsDone();
 
-  /**
-   * A group's total speed as a multiple of {@code speed}. A worker of unknown speed adds 1.
-   */
+  /** A group's total speed as a multiple of {@code speed}. A worker of unknown speed adds 1. */
   static double together(List<? extends ScheduledWorker> group, double speed) {
     return group.stream()
         .mapToDouble(worker -> worker.speed() / speed)

@@ -3,13 +3,9 @@ package org.estafette.algorithm.scheduler;
 import org.estafette.algorithm.guard.CoordinateSample;
 import org.estafette.memory.ReadableVector;
 
-/**
- * Reduces an update to a sketch: a few coordinates in 8 bits, enough to compare directions.
- */
+/** Reduces an update to a sketch: a few coordinates in 8 bits, enough to compare directions. */
 public final class Sketcher {
-  /**
-   * The cosine of two such sketches is off by about 0.03, which averages out over many pairs.
-   */
+  /** The cosine of two such sketches is off by about 0.03, which averages out over many pairs. */
   public static final int MOST_COORDINATES = 1024;
 
   private final CoordinateSample sample;
@@ -23,9 +19,7 @@ public final class Sketcher {
     this.sketch = new byte[sample.size()];
   }
 
-  /**
-   * The update's sketch, which is valid until the next call.
-   */
+  /** The update's sketch, which is valid until the next call. */
   public byte[] of(ReadableVector update) {
     sample.read(update, values);
     double largest = 0;

@@ -13,7 +13,8 @@ final class SteadyPaces implements PaceRules {
   private int waited;
 
   /**
-   * A worker that is cut off triggers no change while others are silent. Silent workers can split a tree, and weights for an average over all would only slow such a worker down.
+   * A worker that is cut off triggers no change while others are silent. Silent workers can split a
+   * tree, and weights for an average over all would only slow such a worker down.
    */
   @Override
   public boolean isDue(int heard, int live, boolean cutOff) {

@@ -18,9 +18,7 @@ import org.estafette.algorithm.RoundReport;
  * step has a fixed cost and a cost for each sample.
  */
 public final class StepTimes {
-  /**
-   * The state that a simulation saves besides {@link #step}.
-   */
+  /** The state that a simulation saves besides {@link #step}. */
   public record State(double fixedShare, double error, double lastShare, double lastSeconds) {}
 
   private double step = Double.NaN;
@@ -29,9 +27,7 @@ public final class StepTimes {
   /** The usual error of the estimate, as a share of it. */
   private double error = FIRST_ERROR;
 
-  /**
-   * The batch share and the time of an earlier step, for comparison with another batch size.
-   */
+  /** The batch share and the time of an earlier step, for comparison with another batch size. */
   private double lastShare = 1;
 
   private double lastSeconds;
@@ -46,9 +42,7 @@ public final class StepTimes {
     return step * timeShare(share);
   }
 
-  /**
-   * The seconds of a step on a whole batch, if {@code work} took {@code total} seconds.
-   */
+  /** The seconds of a step on a whole batch, if {@code work} took {@code total} seconds. */
   public double wholeStep(Work work, double total) {
     return total / work.steps() / timeShare(work.share());
   }
@@ -59,10 +53,6 @@ public final class StepTimes {
 
   public void set(double seconds) {
     step = seconds;
-  }
-
-  public void record(Work work, double total) {
-    record(work, total, 0);
   }
 
   /**
@@ -94,7 +84,8 @@ public final class StepTimes {
   }
 
   /**
-   * Estimates the fixed cost from two batch sizes. Without it, a GPU whose time hardly depends on the batch would look slower with each smaller batch, until it was left with one sample.
+   * Estimates the fixed cost from two batch sizes. Without it, a GPU whose time hardly depends on
+   * the batch would look slower with each smaller batch, until it was left with one sample.
    */
   private void updateFixedShare(double share, double seconds) {
     boolean otherSize = isOtherSize(share);
@@ -119,7 +110,8 @@ public final class StepTimes {
   }
 
   /**
-   * The worker's pace without its link. Until its steps prove it slow, it keeps whole batches and does not wait.
+   * The worker's pace without its link. Until its steps prove it slow, it keeps whole batches and
+   * does not wait.
    *
    * @param mostParts into which it can divide a batch
    * @param mayWait whether the others can take its samples

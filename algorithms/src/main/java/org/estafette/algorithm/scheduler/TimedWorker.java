@@ -6,9 +6,7 @@ import org.jspecify.annotations.Nullable;
 public interface TimedWorker {
   StepTimes steps();
 
-  /**
-   * The worker's link, which the roster has created.
-   */
+  /** The worker's link, which the roster has created. */
   Link link();
 
   /** The rounds that it has begun. */
@@ -17,17 +15,13 @@ public interface TimedWorker {
   /** The most parts into which its trainer can divide a batch. */
   int parts();
 
-  /**
-   * Whether other workers can take its samples, so that it may be told to wait.
-   */
+  /** Whether other workers can take its samples, so that it may be told to wait. */
   boolean mayWait();
 
   /** Whether it is in the run, and not in quarantine. */
   boolean usable();
 
-  /**
-   * The decision by which the worker waits at present; null if it does not wait.
-   */
+  /** The decision by which the worker waits at present; null if it does not wait. */
   @Nullable Wait setAside();
 
   /** The round that it is training; null if there is none, or if its start is not known. */

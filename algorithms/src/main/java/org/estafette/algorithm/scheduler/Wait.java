@@ -7,7 +7,8 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * The roster's decision that a worker takes no part for now. Every reason that users read is made here.
+ * The roster's decision that a worker takes no part for now. Every reason that users read is made
+ * here.
  *
  * @param at when the worker was last found too slow
  * @param tries whether the worker gets a trial round now and then
@@ -17,9 +18,7 @@ public record Wait(double at, boolean tries, Supplier<String> text) {
   private static final String PROCESSOR = "a GPU or more free cores";
   private static final String LINK = "a faster link";
 
-  /**
-   * Why the worker waits, and what would help; empty if there is nothing to tell the user.
-   */
+  /** Why the worker waits, and what would help; empty if there is nothing to tell the user. */
   public String reason() {
     return text.get();
   }
@@ -32,7 +31,8 @@ public record Wait(double at, boolean tries, Supplier<String> text) {
   /**
    * The worker's measured step or link is too slow for the plan.
    *
-   * @param margin the factor by which a waiting worker must beat the limits. The pace's exchange time already includes it
+   * @param margin the factor by which a waiting worker must beat the limits. The pace's exchange
+   *     time already includes it
    */
   static Wait tooSlow(double at, LinkTimes link, Pace pace, RoundPlan plan, double margin) {
     double step = plan.fastestStep();
@@ -67,9 +67,7 @@ public record Wait(double at, boolean tries, Supplier<String> text) {
             : PROCESSOR);
   }
 
-  /**
-   * The link needs {@code steps} for a model in two bits, and the run allows {@code most}.
-   */
+  /** The link needs {@code steps} for a model in two bits, and the run allows {@code most}. */
   static Wait slowLine(double at, double steps, double most, boolean tries) {
     Wait wait =
         of(
@@ -83,9 +81,7 @@ public record Wait(double at, boolean tries, Supplier<String> text) {
     return new Wait(at, tries, wait.text());
   }
 
-  /**
-   * The round is still out after {@code seconds}, or {@code steps} of the fastest worker.
-   */
+  /** The round is still out after {@code seconds}, or {@code steps} of the fastest worker. */
   static Wait overdue(double at, double seconds, double steps) {
     return seconds < 1
         ? since(at)
@@ -106,9 +102,7 @@ public record Wait(double at, boolean tries, Supplier<String> text) {
         places);
   }
 
-  /**
-   * The other workers will finish the run before this worker's next step arrives.
-   */
+  /** The other workers will finish the run before this worker's next step arrives. */
   public static Wait nearTheEnd(double at, TimedWorker worker) {
     return of(
         at,

@@ -62,9 +62,7 @@ public interface Weighting {
     return passesOverWorkers() && worker.distrusted();
   }
 
-  /**
-   * The outer momentum that the latest weights assume.
-   */
+  /** The outer momentum that the latest weights assume. */
   default LongRounds longRounds() {
     return LongRounds.NONE;
   }

@@ -44,7 +44,9 @@ public final class Weights implements Weighting {
   }
 
   /**
-   * An update's weight relative to that of the fastest worker. An optimizer like Adam takes a step of the same length on any batch, and the signal in it grows with the root of the batch size. A worker that takes fewer steps has older momentum, and counts less.
+   * An update's weight relative to that of the fastest worker. An optimizer like Adam takes a step
+   * of the same length on any batch, and the signal in it grows with the root of the batch size. A
+   * worker that takes fewer steps has older momentum, and counts less.
    *
    * @param pace the worker's steps during one of the fastest worker's
    * @param share the share of a whole batch that each step has
@@ -54,9 +56,7 @@ public final class Weights implements Weighting {
     return steps * freshness(steps) * Math.sqrt(share);
   }
 
-  /**
-   * The staleness discount, from 0 to 1, for a worker with that speed relative to the fastest.
-   */
+  /** The staleness discount, from 0 to 1, for a worker with that speed relative to the fastest. */
   static double freshness(double pace) {
     return Math.min(1, FRESH_STEPS * pace);
   }
@@ -81,7 +81,10 @@ public final class Weights implements Weighting {
   }
 
   /**
-   * Lowers the weight of a round that is overdue. Doing so before its push arrives leaves more weight to the others, so a worker that hangs does not throttle them. The round's age is the smaller of the elapsed time and the steps applied meanwhile, because time alone would count a pause of the whole run.
+   * Lowers the weight of a round that is overdue. Doing so before its push arrives leaves more
+   * weight to the others, so a worker that hangs does not throttle them. The round's age is the
+   * smaller of the elapsed time and the steps applied meanwhile, because time alone would count a
+   * pause of the whole run.
    */
   private static void discountIfLate(
       ScheduledWorker worker, ScheduledWorkers workers, RoundPlan plan, double now) {
@@ -104,7 +107,8 @@ public final class Weights implements Weighting {
   }
 
   /**
-   * Leaves out unproven workers as the weights do, because the learning rate may grow with this number.
+   * Leaves out unproven workers as the weights do, because the learning rate may grow with this
+   * number.
    */
   @Override
   public double batchesOfAll(ScheduledWorker worker, ScheduledWorkers workers) {
@@ -216,7 +220,9 @@ public final class Weights implements Weighting {
   }
 
   /**
-   * A long round's share of all steps that were taken or begun meanwhile, if it has over twice as many as all others; otherwise 0. Without this floor on its weight, it would leave room for workers that came only for a step or two.
+   * A long round's share of all steps that were taken or begun meanwhile, if it has over twice as
+   * many as all others; otherwise 0. Without this floor on its weight, it would leave room for
+   * workers that came only for a step or two.
    */
   private static double majority(ScheduledWorker sender, ScheduledWorkers workers) {
     Round round = sender.round();
@@ -255,9 +261,12 @@ public final class Weights implements Weighting {
   }
 
   /**
-   * How far all workers together should move the model, where one worker's round is 1. Small batches, and short rounds in a long run, give mostly noise, which a lower rate averages out. A lone worker gets 1, and so trains like a plain training loop.
+   * How far all workers together should move the model, where one worker's round is 1. Small
+   * batches, and short rounds in a long run, give mostly noise, which a lower rate averages out. A
+   * lone worker gets 1, and so trains like a plain training loop.
    *
-   * @param stepTokens the tokens of all workers during a step of the fastest, each weighted as its update is
+   * @param stepTokens the tokens of all workers during a step of the fastest, each weighted as its
+   *     update is
    * @param steps of the fastest worker between two exchanges of a parameter
    */
   private double outerRate(double stepTokens, int steps, RoundPlan plan) {
@@ -295,10 +304,7 @@ public final class Weights implements Weighting {
   @Override
   public State state(ScheduledWorkers workers) {
     List<List<Double>> flights =
-        workers.all().stream()
-            .map(ScheduledWorker::inFlight)
-            .map(InFlight::state)
-            .toList();
+        workers.all().stream().map(ScheduledWorker::inFlight).map(InFlight::state).toList();
     return new State(agreement.state(), flights);
   }
 

@@ -1,6 +1,4 @@
 package org.estafette.algorithm.tokenizer;
 
-/**
- * One message of a conversation.
- */
+/** One message of a conversation. */
 public record ChatMessage(String role, String content) {}

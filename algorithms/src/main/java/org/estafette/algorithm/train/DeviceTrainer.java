@@ -64,17 +64,13 @@ public final class DeviceTrainer implements LocalTrainer {
 
   private long optimizerStep;
 
-  /**
-   * The position in the data at which the round began.
-   */
+  /** The position in the data at which the round began. */
   private int shard;
 
   private long shardStep;
   private StepSamples firstStep = new StepSamples(0, 0, 1);
 
-  /**
-   * Whether the gradient vector holds the result of an optimizer's own exchange, in place of Δ.
-   */
+  /** Whether the gradient vector holds the result of an optimizer's own exchange, in place of Δ. */
   private boolean answered;
 
   private double gradientNorm;
@@ -96,7 +92,9 @@ public final class DeviceTrainer implements LocalTrainer {
    * Allocates the arena; the parameters are zero until {@link #load}.
    *
    * @param model used by this trainer only, and closed with it, even if this throws
-   * @param asynchronous whether to copy Δ and the parameters asynchronously during steps, which takes one more vector. Otherwise {@link #endOverlap} must follow {@link #startBaseUpload} before the next step
+   * @param asynchronous whether to copy Δ and the parameters asynchronously during steps, which
+   *     takes one more vector. Otherwise {@link #endOverlap} must follow {@link #startBaseUpload}
+   *     before the next step
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   public DeviceTrainer(
@@ -135,7 +133,8 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /**
-   * What a trainer with these arguments allocates at construction. On the CPU that excludes the round's initial parameters, which are shared or copied on {@link #load}. Allocates nothing.
+   * What a trainer with these arguments allocates at construction. On the CPU that excludes the
+   * round's initial parameters, which are shared or copied on {@link #load}. Allocates nothing.
    */
   public static Footprint footprint(
       String holder, Device device, Model model, TrainerOptions options, boolean asynchronous) {
@@ -223,9 +222,7 @@ public final class DeviceTrainer implements LocalTrainer {
     }
   }
 
-  /**
-   * The vector itself if it is float32, or else a copy that is valid until the next call.
-   */
+  /** The vector itself if it is float32, or else a copy that is valid until the next call. */
   private Float32Vector inFloat32(FlatVector vector) {
     if (vector instanceof Float32Vector f) {
       return f;
@@ -246,7 +243,8 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /**
-   * Begins a round. Returns its result if the optimizer has run it on its own; otherwise null, and {@link #takeSteps} must follow.
+   * Begins a round. Returns its result if the optimizer has run it on its own; otherwise null, and
+   * {@link #takeSteps} must follow.
    */
   public @Nullable TrainedRound beginRound(TrainOrder order, BooleanSupplier interrupted) {
     if (options.resetEachRound() && order.phase() == 0) {
@@ -354,9 +352,7 @@ public final class DeviceTrainer implements LocalTrainer {
         figures.means());
   }
 
-  /**
-   * Ends a round after its last step; {@code loss} is the round's mean loss.
-   */
+  /** Ends a round after its last step; {@code loss} is the round's mean loss. */
   public void endRound(double loss) {
     step.endRound();
     if (adaptive != null) {
@@ -366,9 +362,7 @@ public final class DeviceTrainer implements LocalTrainer {
     resetIfDiverged(loss);
   }
 
-  /**
-   * The count of the round's batches at the first optimizer step after {@code batches}.
-   */
+  /** The count of the round's batches at the first optimizer step after {@code batches}. */
   public int endOfStep(TrainOrder order, int batches) {
     int end = batches + 1;
     while (!endsStep(order, end)) {
@@ -516,7 +510,9 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /**
-   * Frees the gradient's pages before Δ is written to a vector of its own. Δ cannot share the gradient's vector, because a push may still be under way, or wait to be resent, when the next round writes gradients.
+   * Frees the gradient's pages before Δ is written to a vector of its own. Δ cannot share the
+   * gradient's vector, because a push may still be under way, or wait to be resent, when the next
+   * round writes gradients.
    */
   @Override
   public Lease finishRound(Supplier<Lease> leases) {
@@ -546,7 +542,8 @@ public final class DeviceTrainer implements LocalTrainer {
     } else if (!into.equals(gradient)) {
       device.copy(gradient, into);
     }
-    uncovered.clear(into); // The end of an overlap may have left rounding errors in the uncovered parameters.
+    uncovered.clear(
+        into); // The end of an overlap may have left rounding errors in the uncovered parameters.
     if (options.preparation() != null) {
       options.preparation().prepare(device, into, shard, shardStep);
     }

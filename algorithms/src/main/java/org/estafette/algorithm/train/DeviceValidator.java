@@ -30,9 +30,7 @@ public final class DeviceValidator implements LocalScorer {
   private final Plan plan;
   private final DeviceArena arena;
 
-  /**
-   * Keeps the memory to which {@link #parameters} points reachable.
-   */
+  /** Keeps the memory to which {@link #parameters} points reachable. */
   @SuppressWarnings("UnusedVariable")
   private @Nullable Float32Vector loaded;
 

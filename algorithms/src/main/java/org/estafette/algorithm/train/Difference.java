@@ -10,9 +10,12 @@ import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pseudo-gradient Δ = start − end that is computed only when it is read, so that a codec, or a server in the same process, can subtract during its own pass over memory. Thread-safe.
+ * A pseudo-gradient Δ = start − end that is computed only when it is read, so that a codec, or a
+ * server in the same process, can subtract during its own pass over memory. Thread-safe.
  *
- * <p>If it has only a {@link #fragment}, Δ is zero elsewhere, and the trainer keeps its steps there for a later push. The holder of {@link #start} may then change that fragment of it in place, and begin the next round with the same vector.
+ * <p>If it has only a {@link #fragment}, Δ is zero elsewhere, and the trainer keeps its steps there
+ * for a later push. The holder of {@link #start} may then change that fragment of it in place, and
+ * begin the next round with the same vector.
  */
 public final class Difference implements Lease, ReadableVector {
   private final Lease start;
@@ -41,9 +44,7 @@ public final class Difference implements Lease, ReadableVector {
     this.leases = leases;
   }
 
-  /**
-   * The blocks outside of which Δ is zero; null if Δ covers the whole model.
-   */
+  /** The blocks outside of which Δ is zero; null if Δ covers the whole model. */
   public @Nullable Blocks fragment() {
     return fragment;
   }
@@ -98,7 +99,8 @@ public final class Difference implements Lease, ReadableVector {
   }
 
   /**
-   * Checks only the end if the push will be encoded. That suffices because the server keeps the start finite, and it saves computing a norm that a codec does not need.
+   * Checks only the end if the push will be encoded. That suffices because the server keeps the
+   * start finite, and it saves computing a norm that a codec does not need.
    */
   @Override
   public synchronized boolean isFinite() {

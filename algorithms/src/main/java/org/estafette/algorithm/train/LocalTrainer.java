@@ -34,7 +34,9 @@ public interface LocalTrainer extends AutoCloseable {
   }
 
   /**
-   * Takes the local steps of a round. Only {@code interrupted}, which is polled between steps, can change their number. After NaN or infinity the inner optimizer is reset, so that nothing of this round remains after the next {@link #load}.
+   * Takes the local steps of a round. Only {@code interrupted}, which is polled between steps, can
+   * change their number. After NaN or infinity the inner optimizer is reset, so that nothing of
+   * this round remains after the next {@link #load}.
    */
   TrainedRound train(TrainOrder order, BooleanSupplier interrupted);
 
@@ -93,9 +95,7 @@ public interface LocalTrainer extends AutoCloseable {
    *     on without awaiting it
    */
   record Push(Lease delta, PendingCopy copy, CompletionStage<?> done) {
-    /**
-     * A push whose completion is known only by awaiting the copy.
-     */
+    /** A push whose completion is known only by awaiting the copy. */
     public Push(Lease delta, PendingCopy copy) {
       this(delta, copy, new CompletableFuture<>());
     }

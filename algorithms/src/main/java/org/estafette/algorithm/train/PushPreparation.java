@@ -7,7 +7,8 @@ import org.estafette.device.DeviceVector;
 @FunctionalInterface
 public interface PushPreparation {
   /**
-   * Changes a pseudo-gradient in place. No two rounds of a run start at the same step of the same shard, so the two can seed random numbers; a repeated round gets the same ones.
+   * Changes a pseudo-gradient in place. No two rounds of a run start at the same step of the same
+   * shard, so the two can seed random numbers; a repeated round gets the same ones.
    */
   void prepare(Device device, DeviceVector push, int shard, long shardStep);
 }

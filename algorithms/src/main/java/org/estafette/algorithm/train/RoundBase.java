@@ -18,25 +18,19 @@ import org.jspecify.annotations.Nullable;
 public final class RoundBase implements AutoCloseable {
   private @Nullable Lease start;
 
-  /**
-   * The fragment of the latest push, until the following round has got its base.
-   */
+  /** The fragment of the latest push, until the following round has got its base. */
   private @Nullable Blocks pushed;
 
   private @Nullable Difference lent;
 
-  /**
-   * Begins a round from these parameters, so with y = x. The lease is retained.
-   */
+  /** Begins a round from these parameters, so with y = x. The lease is retained. */
   public void set(Lease parameters) {
     Lease held = parameters.retain();
     close();
     start = held;
   }
 
-  /**
-   * The base x; null between a push of all blocks and the next base.
-   */
+  /** The base x; null between a push of all blocks and the next base. */
   public @Nullable Float32Vector vector() {
     return start == null ? null : (Float32Vector) start.vector();
   }
@@ -102,9 +96,7 @@ public final class RoundBase implements AutoCloseable {
     }
   }
 
-  /**
-   * Releases x and y. Another round may be {@link #set} afterwards.
-   */
+  /** Releases x and y. Another round may be {@link #set} afterwards. */
   @Override
   public void close() {
     detach();

@@ -6,7 +6,8 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The initial parameters of a round whose push needs no preparation, and so can be read straight from the trainer's vectors. The trainer may then return its push as a {@link Difference}.
+ * The initial parameters of a round whose push needs no preparation, and so can be read straight
+ * from the trainer's vectors. The trainer may then return its push as a {@link Difference}.
  *
  * @param lease taken over
  * @param fragment the only blocks that the round's push will send; null if it may send any

@@ -16,9 +16,7 @@ public final class RoundTally {
     set(steps, tokens, tokens, meanLoss, learningRate);
   }
 
-  /**
-   * Sets the counts after a step of which only {@code counted} tokens enter the loss.
-   */
+  /** Sets the counts after a step of which only {@code counted} tokens enter the loss. */
   public void set(int steps, long tokens, long counted, double meanLoss, double learningRate) {
     this.steps = steps;
     this.counted = counted;

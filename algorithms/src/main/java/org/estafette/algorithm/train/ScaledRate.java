@@ -36,7 +36,8 @@ public record ScaledRate(LearningRate alone, double highest) implements Learning
   }
 
   /**
-   * The n such that a push must weigh 1 / n among {@code now} workers, if its learning rate was scaled for {@code planned} workers.
+   * The n such that a push must weigh 1 / n among {@code now} workers, if its learning rate was
+   * scaled for {@code planned} workers.
    */
   public double workersToAverage(double rate, double planned, double now) {
     return planned + (now - planned) * Math.min(1, rate / highest);

@@ -27,9 +27,7 @@ public record StepSamples(int shard, long first, int count) {
     return first + (long) steps * count;
   }
 
-  /**
-   * The samples of the step that comes so many steps later.
-   */
+  /** The samples of the step that comes so many steps later. */
   public StepSamples after(int steps) {
     return new StepSamples(shard, firstAfter(steps), count);
   }

@@ -17,13 +17,12 @@ public interface StepSource<I> {
    */
   record Step<I>(I input, int tokens, int terms, Map<String, Double> figures) {}
 
-  /**
-   * The next step. This may sample from the trainer's model, and wait for the network.
-   */
+  /** The next step. This may sample from the trainer's model, and wait for the network. */
   Step<I> next(StepSamples samples);
 
   /**
-   * Announces that the next steps are consecutive and end before that sample, so that one may be prepared early.
+   * Announces that the next steps are consecutive and end before that sample, so that one may be
+   * prepared early.
    */
   default void beginRound(long end) {}
 

@@ -4,11 +4,14 @@ package org.estafette.algorithm.train;
  * The work of one round.
  *
  * @param steps local steps H
- * @param shardStep where the round starts in that shard: the steps taken on it before or, after parts of steps, a number of {@code StepNumbers}
+ * @param shardStep where the round starts in that shard: the steps taken on it before or, after
+ *     parts of steps, a number of {@code StepNumbers}
  * @param scheduleStep position of the first local step in the learning-rate schedule
  * @param scheduleStride how far one local step advances the schedule
- * @param phase for rounds of several exchanges: what the server has sent, see {@link RoundStages}; otherwise 0
- * @param share of a batch that each step takes, if the trainer can divide steps; usually 1. A step begins at the sample after the last one of the step before
+ * @param phase for rounds of several exchanges: what the server has sent, see {@link RoundStages};
+ *     otherwise 0
+ * @param share of a batch that each step takes, if the trainer can divide steps; usually 1. A step
+ *     begins at the sample after the last one of the step before
  */
 public record TrainOrder(
     int steps,

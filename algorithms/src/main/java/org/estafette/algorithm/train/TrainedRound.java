@@ -12,11 +12,14 @@ import org.estafette.memory.Coverage;
  * @param lastLoss training loss of the last step
  * @param rate sum of the steps' learning rates
  * @param learningRate of the last step; NaN if only the user's process knows it
- * @param gradientNorm L2 norm of the last step's gradient before clipping; NaN if it was not measured
- * @param lossUnknown whether the loss is NaN only because the user's process reported none, or because no target counted
+ * @param gradientNorm L2 norm of the last step's gradient before clipping; NaN if it was not
+ *     measured
+ * @param lossUnknown whether the loss is NaN only because the user's process reported none, or
+ *     because no target counted
  * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  * @param coverage the parameters that it trained
- * @param figures further numbers for display, by {@linkplain org.estafette.algorithm.model.Model#reportFigures name}
+ * @param figures further numbers for display, by {@linkplain
+ *     org.estafette.algorithm.model.Model#reportFigures name}
  */
 @API(status = API.Status.STABLE)
 public record TrainedRound(

@@ -98,9 +98,7 @@ final class TrainerMemory implements AutoCloseable {
     return plan.onHost();
   }
 
-  /**
-   * Views a host vector as a vector of such a device. The caller keeps it reachable.
-   */
+  /** Views a host vector as a vector of such a device. The caller keeps it reachable. */
   static DeviceVector inPlace(Float32Vector vector) {
     return new DeviceVector(vector.address(), vector.length());
   }

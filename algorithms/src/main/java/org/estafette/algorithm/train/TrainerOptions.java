@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
  * How a worker trains.
  *
  * @param clipNorm gradients with a larger global norm are scaled down to it; 0 to disable
- * @param resetEachRound whether to reset the inner optimizer's moments and step count at the start of each round
- * @param steps optimizer steps per round, each on the mean gradient of its batches; 0 for a step per batch
+ * @param resetEachRound whether to reset the inner optimizer's moments and step count at the start
+ *     of each round
+ * @param steps optimizer steps per round, each on the mean gradient of its batches; 0 for a step
+ *     per batch
  * @param preparation processes pseudo-gradients before they leave the device; null for none
  */
 public record TrainerOptions(

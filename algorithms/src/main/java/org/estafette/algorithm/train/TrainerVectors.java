@@ -78,9 +78,7 @@ record TrainerVectors(
     return Math.ceilDiv(length, LINE) * LINE;
   }
 
-  /**
-   * The elements of the trainer's vectors and the optimizer's workspace.
-   */
+  /** The elements of the trainer's vectors and the optimizer's workspace. */
   long own() {
     int vectors = 2 + (onHost ? 0 : 1) + moments + (transfer ? 1 : 0) + (sum ? 1 : 0);
     return Math.addExact(vectors * stride(), workspace);
@@ -90,9 +88,7 @@ record TrainerVectors(
     return activations == 0 ? own() : aligned(own());
   }
 
-  /**
-   * Rounds an offset up to one at which activations may begin.
-   */
+  /** Rounds an offset up to one at which activations may begin. */
   static long aligned(long elements) {
     return Math.ceilDiv(elements, BOUNDARY) * BOUNDARY;
   }

@@ -51,18 +51,14 @@ final class Uncovered {
     return rest.ranges() == 0;
   }
 
-  /**
-   * Sets the uncovered parameters to 0 in a gradient or a pseudo-gradient.
-   */
+  /** Sets the uncovered parameters to 0 in a gradient or a pseudo-gradient. */
   void clear(DeviceVector vector) {
     for (int r = 0; r < rest.ranges(); r++) {
       device.fill(slice(vector, r), 0);
     }
   }
 
-  /**
-   * Copies the uncovered parameters, which undoes weight decay and noise in them.
-   */
+  /** Copies the uncovered parameters, which undoes weight decay and noise in them. */
   void copy(DeviceVector from, DeviceVector to) {
     for (int r = 0; r < rest.ranges(); r++) {
       device.copy(slice(from, r), slice(to, r));

@@ -19,7 +19,7 @@ final class StepTimesTest {
 
   private void steps(int rounds, double... seconds) {
     for (int i = 0; i < rounds; i++) {
-      times.record(Work.whole(1), seconds[i % seconds.length]);
+      times.record(Work.whole(1), seconds[i % seconds.length], 0);
     }
   }
 
@@ -27,7 +27,7 @@ final class StepTimesTest {
   void theFirstRoundShouldGiveTheTimeOfAWholeStep() {
     assertThat(pace().known()).isFalse();
 
-    times.record(new Work(3, 0.25), 1.5);
+    times.record(new Work(3, 0.25), 1.5, 0);
 
     assertThat(times.step()).isEqualTo(2);
   }
@@ -50,7 +50,7 @@ final class StepTimesTest {
     steps(5, 2);
     Pace before = pace();
 
-    times.record(new Work(1, 0.5), seconds);
+    times.record(new Work(1, 0.5), seconds, 0);
 
     assertThat(pace()).isEqualTo(before);
   }
@@ -60,7 +60,7 @@ final class StepTimesTest {
   void batchesOfTwoSizesShouldTellTheFixedCost(double fixed) {
     for (int round = 0; round < 40; round++) {
       double share = round % 2 == 0 ? 1 : 0.25;
-      times.record(new Work(2, share), 2 * 3 * (fixed + (1 - fixed) * share));
+      times.record(new Work(2, share), 2 * 3 * (fixed + (1 - fixed) * share), 0);
     }
 
     assertThat(pace().fixedShare()).isCloseTo(fixed, within(0.01));
@@ -72,7 +72,7 @@ final class StepTimesTest {
     Pace real = new Pace(1.2, 0.7, 32, 0, true, true, Double.POSITIVE_INFINITY, 0, false);
     Work work = Work.whole(1);
     for (int round = 0; round < 50; round++) {
-      times.record(work, real.seconds(work));
+      times.record(work, real.seconds(work), 0);
       work = pace().fit(1);
       assertThat(work).as("round %d", round).isNotNull();
     }
@@ -82,7 +82,7 @@ final class StepTimesTest {
 
   @Test
   void aFixedCostShouldFadeWhileOnlyWholeBatchesAreSeen() {
-    times.record(new Work(1, 0.25), 1);
+    times.record(new Work(1, 0.25), 1, 0);
     steps(1, 1);
     assertThat(pace().fixedShare()).isGreaterThan(0.3);
 
@@ -150,13 +150,13 @@ final class StepTimesTest {
   @Test
   void savedTimesShouldGoOnAlikeAndForgottenOnesLikeNew() {
     steps(3, 1, 1.4);
-    times.record(new Work(1, 0.5), 0.8);
+    times.record(new Work(1, 0.5), 0.8, 0);
     StepTimes restored = new StepTimes();
     restored.set(times.step());
     restored.restore(times.state());
 
-    times.record(new Work(1, 0.25), 0.6);
-    restored.record(new Work(1, 0.25), 0.6);
+    times.record(new Work(1, 0.25), 0.6, 0);
+    restored.record(new Work(1, 0.25), 0.6, 0);
     assertThat(restored.pace(32, true, WARM, 0)).isEqualTo(pace());
 
     times.forget();

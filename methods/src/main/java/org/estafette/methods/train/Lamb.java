@@ -15,7 +15,8 @@ import org.estafette.kernel.AdamStep;
 import org.estafette.memory.FlatVector;
 
 /**
- * LAMB (You et al., arXiv 1904.00962): Adam's steps, scaled in each layer to the norm of its parameters.
+ * LAMB (You et al., arXiv 1904.00962): Adam's steps, scaled in each layer to the norm of its
+ * parameters.
  *
  * <pre>u = m̂/(√v̂ + ε) + weightDecay·x;  xₗ ← xₗ − rate·uₗ·‖xₗ‖/‖uₗ‖</pre>
  *

@@ -53,9 +53,7 @@ final class LlamaLayers {
     /** Whether the backward pass has to go below the attention's first product. */
     final boolean trainsBeforeAttention;
 
-    /**
-     * Whether the backward pass has to go below the feed-forward network's first product.
-     */
+    /** Whether the backward pass has to go below the feed-forward network's first product. */
     final boolean trainsBeforeNetwork;
 
     /** Whether the backward pass reaches this block. */

@@ -83,7 +83,6 @@ public final class LoraModel implements Model, Generator.Batching {
     return adapted.layout();
   }
 
-  /** A is uniform in ±1/√inputs and B is 0, so that training starts from the base model. */
   @Override
   public void initialize(Float32Vector x, long seed) {
     adapted.initialize(x, seed);

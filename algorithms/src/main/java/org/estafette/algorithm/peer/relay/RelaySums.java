@@ -26,9 +26,7 @@ final class RelaySums implements AutoCloseable {
     final Lease lease;
     final double count;
 
-    /**
-     * Whether the message arrived in this exchange.
-     */
+    /** Whether the message arrived in this exchange. */
     boolean fresh = true;
 
     boolean applied;
@@ -202,9 +200,7 @@ final class RelaySums implements AutoCloseable {
     return count;
   }
 
-  /**
-   * Adds an operand for the next {@link #sumInto}.
-   */
+  /** Adds an operand for the next {@link #sumInto}. */
   RelaySums operand(FlatVector x, double weight) {
     if (operands == xs.length) {
       xs = Arrays.copyOf(xs, 2 * operands);
@@ -221,9 +217,7 @@ final class RelaySums implements AutoCloseable {
     operands = 0;
   }
 
-  /**
-   * The vectors that this allocates for that many neighbours.
-   */
+  /** The vectors that this allocates for that many neighbours. */
   static int vectors(int neighbours) {
     return neighbours <= DIRECT ? 0 : 1 + neighbours;
   }

@@ -17,9 +17,13 @@ import org.estafette.memory.Precision;
 import org.estafette.topology.advice.GraphRequirements;
 
 /**
- * RelaySum with as many exchanges in a round as it takes for every model to reach every worker. With one exchange a round, models grow staler with the size of the tree, and many workers gain next to nothing.
+ * RelaySum with as many exchanges in a round as it takes for every model to reach every worker.
+ * With one exchange a round, models grow staler with the size of the tree, and many workers gain
+ * next to nothing.
  *
- * <p>An edge is done once its two messages together hold all workers' models, or no more models than before; both ends can see that. A model that has not arrived is replaced by the worker's own from before the round.
+ * <p>An edge is done once its two messages together hold all workers' models, or no more models
+ * than before; both ends can see that. A model that has not arrived is replaced by the worker's own
+ * from before the round.
  */
 public final class RelaySweep implements PeerMethod {
   private static final double DONE = -1;
@@ -28,14 +32,10 @@ public final class RelaySweep implements PeerMethod {
   private final FlatVector half;
   private List<PeerId> neighbours = List.of();
 
-  /**
-   * By edge, the number of models in the last message that was sent.
-   */
+  /** By edge, the number of models in the last message that was sent. */
   private double[] sent = {};
 
-  /**
-   * By edge, the number of models in both messages of the last exchange, or {@link #DONE}.
-   */
+  /** By edge, the number of models in both messages of the last exchange, or {@link #DONE}. */
   private double[] crossed = {};
 
   private int workers = 1;

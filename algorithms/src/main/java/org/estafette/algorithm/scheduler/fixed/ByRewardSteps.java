@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ByRewardSteps extends BySpeed {
   /**
-   * The {@linkplain #age age} beyond which a push is refused. A worker that is always so slow is told to wait, so only a pause or a first round leads to such a push.
+   * The {@linkplain #age age} beyond which a push is refused. A worker that is always so slow is
+   * told to wait, so only a pause or a first round leads to such a push.
    */
   private static final double MOST_AGE = 16;
 

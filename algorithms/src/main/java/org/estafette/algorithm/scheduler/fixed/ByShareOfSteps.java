@@ -11,7 +11,11 @@ import org.estafette.algorithm.scheduler.ScheduledWorkers;
 import org.estafette.algorithm.train.ScaledRate;
 
 /**
- * Averages asynchronous workers with a {@link ScaledRate}: a push weighs its share of all steps. The round's learning rate was scaled for the workers at its start. So the share never exceeds what it was then, and newcomers lower it only as far as they would have lowered the rate. A push that comes more than {@link #TOLERATED_DELAY} times as late as planned gets that many times its real share, so the weight falls without a jump.
+ * Averages asynchronous workers with a {@link ScaledRate}: a push weighs its share of all steps.
+ * The round's learning rate was scaled for the workers at its start. So the share never exceeds
+ * what it was then, and newcomers lower it only as far as they would have lowered the rate. A push
+ * that comes more than {@link #TOLERATED_DELAY} times as late as planned gets that many times its
+ * real share, so the weight falls without a jump.
  */
 final class ByShareOfSteps extends BySpeed {
   /** The factor by which a round may be late without counting as stale: pushes come in bursts. */

@@ -44,7 +44,9 @@ final class BySteps extends FormulaWeights {
   }
 
   /**
-   * Overlap counts as further simultaneous steps, because it delays each push by a round. Compression counts too, because a codec holds back much of each push and answer for later rounds. Two workers were measured to learn best at the full weight all the same.
+   * Overlap counts as further simultaneous steps, because it delays each push by a round.
+   * Compression counts too, because a codec holds back much of each push and answer for later
+   * rounds. Two workers were measured to learn best at the full weight all the same.
    */
   private static double weight(
       PseudoGradient push, ScheduledWorker sender, int count, double stride, double mean) {

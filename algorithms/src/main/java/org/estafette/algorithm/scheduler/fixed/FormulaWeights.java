@@ -27,9 +27,7 @@ public abstract class FormulaWeights implements Weighting {
     return new BySpeed(schedule);
   }
 
-  /**
-   * For {@code by-speed} in an asynchronous run whose rate grows with the number of workers.
-   */
+  /** For {@code by-speed} in an asynchronous run whose rate grows with the number of workers. */
   public static Weighting byShareOfSteps(
       LocalSteps schedule, ScaledRate rate, boolean slowOnesWait) {
     return new ByShareOfSteps(schedule, rate, slowOnesWait);
@@ -40,9 +38,7 @@ public abstract class FormulaWeights implements Weighting {
     return new BySteps(schedule);
   }
 
-  /**
-   * For {@code by-steps} in an asynchronous run with rewards.
-   */
+  /** For {@code by-steps} in an asynchronous run with rewards. */
   public static Weighting byRewardSteps(LocalSteps schedule) {
     return new ByRewardSteps(schedule);
   }

@@ -17,9 +17,7 @@ public final class StepWeight {
     return Math.clamp(Math.sqrt(SUMMED / Math.max(1, steps)), mean, 1);
   }
 
-  /**
-   * The weight in an asynchronous run with rewards, which {@link ByRewardSteps} explains.
-   */
+  /** The weight in an asynchronous run with rewards, which {@link ByRewardSteps} explains. */
   public static double withRewards(double steps, double mean) {
     // Long rounds all end at much the same parameters, so their mean is the right floor.
     return Math.max(1 / Math.sqrt(steps), mean);

@@ -27,13 +27,9 @@ public final class WholeStepRoster extends Roster {
   /** Which workers wait. */
   public enum Waiting {
     NOBODY,
-    /**
-     * A worker waits if it adds less than a tenth to the workers that are twice as fast.
-     */
+    /** A worker waits if it adds less than a tenth to the workers that are twice as fast. */
     ADDS_LITTLE,
-    /**
-     * A worker waits if its step outlasts 32 steps of the fastest worker.
-     */
+    /** A worker waits if its step outlasts 32 steps of the fastest worker. */
     STALE;
 
     /** The most seconds that a step may take, among known steps in ascending order. */
@@ -51,17 +47,11 @@ public final class WholeStepRoster extends Roster {
     }
   }
 
-  /**
-   * How the time of a worker's next step is predicted.
-   */
+  /** How the time of a worker's next step is predicted. */
   public enum Estimate {
-    /**
-     * By its latest round, as in the published schedules.
-     */
+    /** By its latest round, as in the published schedules. */
     LATEST,
-    /**
-     * By a running mean, because the steps of a run with rewards vary with their answers.
-     */
+    /** By a running mean, because the steps of a run with rewards vary with their answers. */
     SMOOTHED
   }
 
@@ -127,7 +117,8 @@ public final class WholeStepRoster extends Roster {
   }
 
   /**
-   * One slow step of the fastest worker must not end a wait, so a wait lasts for one more step of the waiting worker.
+   * One slow step of the fastest worker must not end a wait, so a wait lasts for one more step of
+   * the waiting worker.
    */
   @Override
   public @Nullable Wait review(TimedWorker worker, double now) {

@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages of one exchange and their weighted mean, Σ_j W_ij m_j. The weight of a missing
  * message goes to the others or to the worker itself.
- *
- * <p>It is computed as mᵢ + Σⱼ Wᵢⱼ (mⱼ − mᵢ), so equal models stay equal even if weights in float32
- * do not add up to 1. For the same reason, D² takes its corrections before rounding.
  */
 final class Averaging implements AutoCloseable {
   /** What becomes of the weight of a missing message. */

@@ -151,7 +151,6 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-
   private void changed(View view, Effects effects) {
     if (view.generation() <= generation) {
       return;
@@ -229,7 +228,6 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-
   private void train(Effects effects) {
     if (finished()) {
       return;
@@ -286,7 +284,6 @@ public final class PairwiseWorker implements Peer {
     squares = 0;
     train(effects);
   }
-
 
   private void received(Message message, Effects effects) {
     switch (message) {
