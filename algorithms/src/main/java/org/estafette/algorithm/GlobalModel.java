@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     an earlier answer, and this is that answer's sequence number, or −1 for the run's initial
  *     parameters. Only {@link org.estafette.algorithm.server.encoding.EncodingWorker} sees such
  *     answers
- * @param sums null unless that difference has come in slices from their owners, in which case
- *     {@code parameters} is {@link Update#NO_TENSOR}
+ * @param sums null unless that difference came through the direct exchange, in which case {@code
+ *     parameters} is {@link Update#NO_TENSOR}
  */
 public record GlobalModel(
     Header header,
@@ -28,7 +28,6 @@ public record GlobalModel(
     long base,
     @Nullable NamedSums sums)
     implements Update.Conflatable {
-  /** An answer that carries its tensor. */
   public GlobalModel(
       Header header,
       Lease parameters,
@@ -39,7 +38,6 @@ public record GlobalModel(
     this(header, parameters, answers, outcome, assignment, base, null);
   }
 
-  /** An answer with whole parameters. */
   public GlobalModel(
       Header header,
       Lease parameters,

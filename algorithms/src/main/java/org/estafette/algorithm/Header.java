@@ -5,7 +5,6 @@ package org.estafette.algorithm;
  * with the same four is a duplicate.
  *
  * @param run the run's number; messages of other runs are refused
- * @param sender who sent it
  * @param incarnation the sender's incarnation, higher after each restart
  * @param sequence counts the sender's messages within an incarnation, from 1
  * @param epoch the server's fencing epoch as the sender knows it; between workers without a server,

@@ -12,25 +12,23 @@ import org.jspecify.annotations.Nullable;
  * @param header {@code version} is the one that the round started from
  * @param delta Δ, shape (d)
  * @param report report on the round
- * @param outline null unless Δ travels in slices between the members. Only the sender has {@code
- *     delta} then, and the server gets {@link Update#NO_TENSOR}
+ * @param outline null unless Δ travels in the direct exchange. Only the sender has {@code delta}
+ *     then, and the server gets {@link Update#NO_TENSOR}
  */
 public record PseudoGradient(
     Header header, Lease delta, RoundReport report, @Nullable Outline outline)
     implements Update.Contribution {
-  /** A push that carries Δ. */
   public PseudoGradient(Header header, Lease delta, RoundReport report) {
     this(header, delta, report, null);
   }
 
-  /** The same push with another lease for Δ; the present one stays open. */
   public PseudoGradient with(Lease other) {
     return new PseudoGradient(header, other, report, outline);
   }
 
   /**
-   * The push as a queue gets it. A queue that reads the values of an outlined push must fail, or it
-   * would take the placeholder for Δ.
+   * This push in the form for a queue. If it has only an outline, reading its values throws, so
+   * that a user's queue cannot mistake the placeholder for Δ.
    */
   public PseudoGradient forQueue() {
     return outline == null ? this : with(new Unreadable());
@@ -54,12 +52,11 @@ public record PseudoGradient(
     public void close() {}
   }
 
-  /** That of Δ. */
   public double squaredNorm() {
     return outline != null ? outline.squaredNorm() : delta.values().squaredNorm();
   }
 
-  /** What the guards take their sample from: Δ, or else the sample that its sender has taken. */
+  /** The vector from which the guards sample: Δ, or the sample that its sender has taken. */
   public ReadableVector toSample() {
     return outline != null ? outline.sample() : delta.values();
   }

@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence events scheduled so far
  * @param handled events handled so far
  * @param busyUntil when the server is free again
- * @param server the server
  * @param schedule the rest of the server; null if none was saved
- * @param workers the workers
  * @param pending what will happen, in order
  */
 public record SimulationState(
@@ -31,7 +29,6 @@ public record SimulationState(
     List<WorkerSnapshot> workers,
     List<ScheduledEvent> pending) {
 
-  /** This state with another server. */
   public SimulationState withServer(ServerState other) {
     return new SimulationState(
         now, sequence, handled, busyUntil, other, schedule, workers, pending);
@@ -41,7 +38,6 @@ public record SimulationState(
    * One worker.
    *
    * @param incarnation how often it has been started
-   * @param live whether it is up
    * @param participant its algorithm's state
    * @param loaded the parameters that it holds; null before the first
    * @param trainer its inner optimizer

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * then replaced by their mean in the model, which matters if their data differ (error averaging in
  * the same paper).
  *
- * <p>A codec that leaves parameters out gives way to one bit for each if the push must be whole.
+ * <p>If a push must be whole, a codec that leaves parameters out is replaced by the 1-bit codec.
  *
  * <p>A push that had no effect goes back into e. So the parameters x and the weighted errors of all
  * workers always add up to what they would be without the codec.
@@ -45,7 +45,7 @@ final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
   private static final CodecProvider WHOLE_CODEC = new OneBitProvider();
 
   /**
-   * A codec with less than a bit for each parameter is taken to need so many pushes for all of a
+   * A codec with less than a bit per parameter is assumed to need so many pushes to deliver a whole
    * step. The default top-k sends one element in 32.
    */
   private static final int SPARSE_TURNS = 32;
@@ -58,7 +58,6 @@ final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
   private long round;
   private boolean whole;
 
-  /** Feedback around a codec, with an error of zero. */
   ErrorFeedback(PushCodec codec, CodecProvider.Request request) {
     this.codec = codec;
     this.error = request.errors().get();
@@ -83,7 +82,6 @@ final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
     return Math.max(Math.max(codec.maxBytes(), whole.maxBytes()), flushBytes);
   }
 
-  /** Switches to another codec and keeps the error. */
   ErrorFeedback with(PushCodec other) {
     codec = other;
     return this;
@@ -111,7 +109,6 @@ final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
         : fragment;
   }
 
-  /** The codec that writes the next push. */
   private PushCodec next() {
     return flushes(round, flushEvery)
         ? flushCodec
@@ -152,7 +149,7 @@ final class ErrorFeedback implements PushCodec, Packing.Source, PartialCodec {
     push.copyFrom(error);
     long bytes = codec.encode(push, key, to);
     if (bytes == AS_IS) {
-      // Such a vector cannot be sent. The error keeps it, and the push is empty.
+      // The codec cannot encode this sum, so it stays in the error and zeros are sent.
       push.fill(0);
       return codec.encode(push, key, to);
     }

@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * of them ({@link #nearest}): two aligned workers may simply have similar data.
  */
 final class DirectionHistory {
-  /** Number of coordinates sampled. */
-  private static final int SAMPLE = 4096;
-
   /** Weight of the newest push. */
   private static final double NEWEST_WEIGHT = 1.0 / 16;
 
@@ -38,7 +35,7 @@ final class DirectionHistory {
   private final double[] push;
   private final double[] sum;
 
-  /** By slot; null for one that has not pushed. */
+  /** By slot; null for a worker that has not pushed. */
   private @Nullable Mean[] means = new Mean[8];
 
   private int summed;
@@ -60,9 +57,8 @@ final class DirectionHistory {
     }
   }
 
-  /** For vectors of {@code length} elements. */
   DirectionHistory(long length, long seed) {
-    sample = sample(length, seed);
+    sample = CoordinateSample.ofDirections(length, seed);
     push = new double[sample.size()];
     sum = new double[sample.size()];
   }
@@ -77,7 +73,7 @@ final class DirectionHistory {
     agreement = Double.NaN;
     double norm = sample.read(delta, push);
     if (!(norm > 0) || !Double.isFinite(norm)) {
-      return false; // It has no direction.
+      return false; // A push without a usable norm has no direction.
     }
     Mean mean = find(slot);
     if (mean == null) {
@@ -202,9 +198,5 @@ final class DirectionHistory {
   /** Mean pairwise cosine of the others; NaN with fewer than two. */
   double agreement() {
     return agreement;
-  }
-
-  static CoordinateSample sample(long length, long seed) {
-    return new CoordinateSample(length, SAMPLE, seed);
   }
 }

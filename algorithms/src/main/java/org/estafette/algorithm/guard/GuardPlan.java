@@ -82,10 +82,8 @@ public record GuardPlan(
   public static final List<Option<?>> OPTIONS =
       List.of(NORM_FACTOR, WINDOW, WARMUP, REFUSALS, WITHIN, PROBATION, OUTLIERS);
 
-  /** The default. */
   public static final GuardPlan STANDARD = read(Option::defaultValue);
 
-  /** Checks the numbers. */
   public GuardPlan {
     if (!(normFactor > 1)) {
       throw new IllegalArgumentException("norm factor=" + normFactor + " (expected > 1)");
@@ -107,7 +105,6 @@ public record GuardPlan(
     }
   }
 
-  /** The plan that a configuration describes, with its {@link Clipping}. */
   public static GuardPlan read(OptionReader values) {
     int window = values.get(WINDOW);
     int within = values.get(WITHIN);
@@ -143,7 +140,6 @@ public record GuardPlan(
         normFactor, window, warmup, clip, refusals, within, probation, false, rewards);
   }
 
-  /** This plan for a run that learns from rewards. */
   public GuardPlan withRewards(Rewards honest) {
     return new GuardPlan(
         normFactor, window, warmup, clip, refusals, within, probation, outliers, honest);

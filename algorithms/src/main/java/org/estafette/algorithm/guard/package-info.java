@@ -8,8 +8,9 @@
  *
  * Cosines are between running means of each worker's pushes as unit vectors (the newest weighs
  * 1/16) at 4096 coordinates drawn from the run's seed, or all of a smaller model. Each threshold
- * has a margin of two standard errors, 0.03 at 4096 coordinates. The lowest cosines measured, with
- * the number of the push at which a faulty worker was marked:
+ * has a margin of two standard errors, 0.03 at 4096 coordinates. The list gives the lowest cosines
+ * that were measured. A whole number in parentheses is the push at which the faulty worker was
+ * marked.
  *
  * <ul>
  *   <li>conf/sim/mixture.conf, equal data, all honest: −0.02 with 4 workers, 0.02 with 8 in rounds.

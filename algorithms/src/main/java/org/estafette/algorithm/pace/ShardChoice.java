@@ -41,8 +41,8 @@ public interface ShardChoice {
    * only a part of the data.
    *
    * @param passSteps the whole steps of a pass over the data
-   * @param ends further steps that are handed out only once all earlier ones have been, in
-   *     ascending order; passes are counted from the latest of them
+   * @param ends ascending steps from which samples are assigned only once all earlier ones have
+   *     been; passes are counted from the latest of them
    * @param entries the steps at which a worker can begin to read without passing over other data,
    *     in ascending order; empty if it can do so anywhere
    */

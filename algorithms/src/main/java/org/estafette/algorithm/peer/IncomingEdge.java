@@ -72,7 +72,7 @@ final class IncomingEdge {
   /** Sorted by generation, position and part. */
   final List<Waiting> waiting = new ArrayList<>(2);
 
-  /** Those of {@link #waiting} that the mailbox has got. */
+  /** The messages of {@link #waiting} that the mailbox has been offered. */
   final List<Waiting> offered = new ArrayList<>(2);
 
   /** Newest position used in this generation, for each part. */
@@ -159,7 +159,6 @@ final class IncomingEdge {
     return position;
   }
 
-  /** Inserts a message in order. */
   void add(Waiting message) {
     int at = waiting.size();
     while (at > 0 && ORDER.compare(message, waiting.get(at - 1)) < 0) {
@@ -173,7 +172,6 @@ final class IncomingEdge {
     offered.remove(message);
   }
 
-  /** Number of different positions queued. */
   int positions() {
     int count = 0;
     for (int i = 0; i < waiting.size(); i++) {
@@ -203,7 +201,6 @@ final class IncomingEdge {
     }
   }
 
-  /** Releases all queued messages. */
   void clear() {
     waiting.forEach(w -> w.lease().close());
     waiting.clear();

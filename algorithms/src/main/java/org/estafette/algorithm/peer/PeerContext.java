@@ -3,6 +3,7 @@ package org.estafette.algorithm.peer;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
@@ -51,7 +52,6 @@ final class PeerContext {
   /** Finished exchanges of the current round. */
   int exchange;
 
-  /** Sequence number of the last message. */
   private long sequence;
 
   PeerContext(PeerPlan plan, GraphView graphView, PeerAlgorithm method, FlatVector x) {
@@ -61,7 +61,6 @@ final class PeerContext {
     this.x = x;
   }
 
-  /** Begins to handle an event. */
   void during(double at, Effects ofEvent) {
     now = at;
     effects = ofEvent;
@@ -72,11 +71,15 @@ final class PeerContext {
     effects = null;
   }
 
+  void decided(Decision decision) {
+    effects().decided(decision);
+  }
+
   Effects effects() {
     return Objects.requireNonNull(effects);
   }
 
-  /** Its neighbours in the next exchange. */
+  /** The worker's neighbours in the next exchange. */
   Neighbourhood neighbourhood() {
     return Objects.requireNonNull(around);
   }
@@ -98,12 +101,12 @@ final class PeerContext {
     return next;
   }
 
-  /** A header without a sequence number, for decisions about its own round. */
+  /** A header without a sequence number, for decisions about the worker's own round. */
   Header localHeader(long absoluteRound) {
     return new Header(plan.run(), self, incarnation, 0, generation, tick, absoluteRound);
   }
 
-  /** The header of its next message. */
+  /** The header of the worker's next message. */
   Header header(long absoluteRound) {
     return new Header(plan.run(), self, incarnation, ++sequence, generation, tick, absoluteRound);
   }

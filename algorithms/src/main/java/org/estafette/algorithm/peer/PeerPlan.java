@@ -33,9 +33,6 @@ public record PeerPlan(
     ASYNCHRONOUS
   }
 
-  /**
-   * @throws IllegalArgumentException if a number is out of range
-   */
   public PeerPlan {
     if (steps < 1) {
       throw new IllegalArgumentException("steps=" + steps + " (expected >= 1)");
@@ -57,12 +54,10 @@ public record PeerPlan(
         run, steps, rounds, Pace.SYNCHRONOUS, Double.POSITIVE_INFINITY, 1, false, 1);
   }
 
-  /** This plan at another pace. */
   public PeerPlan withPace(Pace other) {
     return new PeerPlan(run, steps, rounds, other, timeout, askAgain, ordered, scheduleStride);
   }
 
-  /** This plan with another timeout, in seconds. */
   public PeerPlan withTimeout(double seconds) {
     return new PeerPlan(run, steps, rounds, pace, seconds, askAgain, ordered, scheduleStride);
   }

@@ -28,7 +28,7 @@ final class PeerRounds {
   private final MailboxContext mailbox;
   private final RoundOrders orders;
 
-  /** The worker joined late or came back: it continues with the others' newest round. */
+  /** Whether the worker must skip to the others' newest round, after joining late or returning. */
   private boolean behind;
 
   /** The graph has changed at least once, so workers may have different round counts. */
@@ -61,12 +61,10 @@ final class PeerRounds {
     this.orders = new RoundOrders(new RoundPace(plan.steps(), 1, plan.scheduleStride()));
   }
 
-  /** Changes the pace from the next round on. */
   void pace(RoundPace pace, double reached) {
     orders.change(pace, reached);
   }
 
-  /** Makes the worker continue with the others' newest round. */
   void fallBehind() {
     behind = true;
   }
@@ -86,7 +84,6 @@ final class PeerRounds {
     inbox.need(plan.pace() == Pace.OVERLAPPED ? context.tick : context.tick + 1, 0);
   }
 
-  /** Starts training from x. */
   void startTraining() {
     context.observer.began(x);
     method.begin(x);
@@ -121,7 +118,6 @@ final class PeerRounds {
     context.effects().train(context.round + 1, orders.order(context.self.slot(), context.round));
   }
 
-  /** Handles the end of the local steps. */
   void trained(Event.RoundTrained e) {
     busy = false;
     try (Lease delta = e.delta()) {
@@ -138,7 +134,8 @@ final class PeerRounds {
         DivergenceCheck.discardRound(e, context.localHeader(context.round + 1), context.effects());
       }
       report = e.report(context.self.slot());
-      // The length counts on an average over so many workers, who may have left or not be heard.
+      // The factor on the update assumes an average over that many workers, so it is capped at the
+      // number that are live and heard.
       double averaged = Math.min(context.live.size(), Math.max(method.mass(), fresh + 1));
       double length = Math.min(orders.length(), averaged);
       if (length != 1) {
@@ -235,18 +232,16 @@ final class PeerRounds {
     long counted = context.round + 1;
     context.round = Math.min(plan.rounds(), Math.max(counted, othersRound));
     int sources = context.neighbourhood().from().size();
-    context
-        .effects()
-        .decided(
-            new Decision.Mixed(
-                context.self,
-                Objects.requireNonNull(report),
-                context.round,
-                fresh,
-                Math.max(0, sources - fresh),
-                method.mass(),
-                method.spread(),
-                1));
+    context.decided(
+        new Decision.Mixed(
+            context.self,
+            Objects.requireNonNull(report),
+            context.round,
+            fresh,
+            Math.max(0, sources - fresh),
+            method.mass(),
+            method.spread(),
+            1));
     context.exchange = 0;
     alone = false;
     if (plan.pace() != Pace.SYNCHRONOUS) {
@@ -276,7 +271,7 @@ final class PeerRounds {
     };
   }
 
-  /** Cancels the timeout, or what followed from it. */
+  /** Cancels the timeout, and expects the neighbours again if it had expired. */
   void stopWaiting() {
     mailbox.expectsNobody = false;
     if (timerRunning) {
@@ -285,7 +280,6 @@ final class PeerRounds {
     }
   }
 
-  /** Handles an expired timer. */
   void timer(String name) {
     if (name.equals(TIMEOUT) && context.phase == Phase.WAITING && timerRunning) {
       timerRunning = false;

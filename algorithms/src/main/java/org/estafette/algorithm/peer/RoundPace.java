@@ -12,14 +12,10 @@ import java.util.Locale;
  */
 public record RoundPace(int steps, double length, double stride, double share) {
 
-  /** With whole batches. */
   public RoundPace(int steps, double length, double stride) {
     this(steps, length, stride, 1);
   }
 
-  /**
-   * @throws IllegalArgumentException if a number is out of range
-   */
   public RoundPace {
     if (steps < 1 || !(length > 0) || !(stride > 0)) {
       throw new IllegalArgumentException(

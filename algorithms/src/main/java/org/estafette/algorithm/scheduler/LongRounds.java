@@ -12,11 +12,11 @@ import static org.estafette.algorithm.scheduler.Constants.MOMENTUM;
  * it with momentum, and somewhat farther than the {@link Agreement} alone would allow.
  *
  * @param momentum β; 0 if rounds are short
- * @param gain how many times as far as its weight by agreement a push moves the model in the end
+ * @param gain the total movement that a push causes, relative to its weight by agreement
  * @param inFragments whether the fragments of the model take turns
  */
 public record LongRounds(double momentum, double gain, boolean inFragments) {
-  /** The workers' own momentum spans short rounds. */
+  /** Short rounds need no outer momentum, because the inner optimizer's momentum spans them. */
   public static final LongRounds NONE = new LongRounds(0, 1, false);
 
   /**

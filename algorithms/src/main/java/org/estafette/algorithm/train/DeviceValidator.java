@@ -30,7 +30,7 @@ public final class DeviceValidator implements LocalScorer {
   private final Plan plan;
   private final DeviceArena arena;
 
-  /** Keeps the memory that {@link #parameters} points to. */
+  /** Keeps the memory to which {@link #parameters} points reachable. */
   @SuppressWarnings("UnusedVariable")
   private @Nullable Float32Vector loaded;
 
@@ -39,7 +39,7 @@ public final class DeviceValidator implements LocalScorer {
   /**
    * The elements of the arena.
    *
-   * @param copy for the parameters; 0 if they are read in place
+   * @param copy the elements of a copy of the parameters; 0 if they are read in place
    */
   private record Plan(long copy, long activations) {
     static Plan of(Device device, Model model) {
@@ -55,7 +55,6 @@ public final class DeviceValidator implements LocalScorer {
    * Allocates all memory.
    *
    * @param model used by this validator only, and closed with it, even if this throws
-   * @param batchSize samples per batch
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   public DeviceValidator(Device device, Model model, Dataset data, int batchSize) {

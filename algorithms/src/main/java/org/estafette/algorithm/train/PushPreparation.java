@@ -9,9 +9,6 @@ public interface PushPreparation {
   /**
    * Changes a pseudo-gradient in place. No two rounds of a run start at the same step of the same
    * shard, so the two can seed random numbers; a repeated round gets the same ones.
-   *
-   * @param shard the round's data shard
-   * @param shardStep where in the shard the round began
    */
   void prepare(Device device, DeviceVector push, int shard, long shardStep);
 }

@@ -4,7 +4,6 @@ package org.estafette.algorithm.train;
  * The work of one round.
  *
  * @param steps local steps H
- * @param shard the data shard
  * @param shardStep where the round starts in that shard: the steps taken on it before or, after
  *     parts of steps, a number of {@code StepNumbers}
  * @param scheduleStep position of the first local step in the learning-rate schedule
@@ -34,7 +33,6 @@ public record TrainOrder(
     return scheduleStep + step * scheduleStride;
   }
 
-  /** The same work in another phase. */
   public TrainOrder atPhase(int other) {
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, other, share);
   }
@@ -44,14 +42,10 @@ public record TrainOrder(
     return new TrainOrder(steps, shard, step, scheduleStep, scheduleStride, phase, share);
   }
 
-  /** The same steps on that share of their batches. */
   public TrainOrder withShare(double other) {
     return new TrainOrder(steps, shard, shardStep, scheduleStep, scheduleStride, phase, other);
   }
 
-  /**
-   * @throws IllegalArgumentException if {@code steps} is below 1 or {@code phase} below 0
-   */
   public TrainOrder {
     share = share > 0 && share < 1 ? share : 1; // Any other value stands for whole batches.
 

@@ -7,7 +7,6 @@ import org.estafette.memory.Coverage;
 /**
  * What a trainer did in one round.
  *
- * @param steps local steps taken
  * @param tokens tokens seen, without padding
  * @param meanLoss mean training loss over all that counted, in nats; NaN if nothing did
  * @param lastLoss training loss of the last step
@@ -58,22 +57,18 @@ public record TrainedRound(
         Map.of());
   }
 
-  /** Whether the loss was NaN or infinite. */
   public boolean diverged() {
     return !lossUnknown && !Double.isFinite(meanLoss);
   }
 
-  /** This result for a round that trained only these parameters. */
   public TrainedRound covering(Coverage trained) {
     return copy(tokens, counted, trained, figures);
   }
 
-  /** This result with these figures. */
   public TrainedRound withFigures(Map<String, Double> named) {
     return named.equals(figures) ? this : copy(tokens, counted, coverage, named);
   }
 
-  /** This result with other numbers of tokens. */
   TrainedRound withTokens(long seen, long terms) {
     return copy(seen, terms, coverage, figures);
   }

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a worker trains.
  *
- * @param optimizer inner optimizer
- * @param learningRate its learning rate
  * @param clipNorm gradients with a larger global norm are scaled down to it; 0 to disable
  * @param resetEachRound whether to reset the inner optimizer's moments and step count at the start
  *     of each round
@@ -21,9 +19,6 @@ public record TrainerOptions(
     boolean resetEachRound,
     int steps,
     @Nullable PushPreparation preparation) {
-  /**
-   * @throws IllegalArgumentException if a number is negative
-   */
   public TrainerOptions {
     if (steps < 0) {
       throw new IllegalArgumentException("steps=" + steps + " (expected >= 0)");

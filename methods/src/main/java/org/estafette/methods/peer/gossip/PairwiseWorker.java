@@ -151,8 +151,6 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-  // Membership.
-
   private void changed(View view, Effects effects) {
     if (view.generation() <= generation) {
       return;
@@ -230,8 +228,6 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-  // Rounds.
-
   private void train(Effects effects) {
     if (finished()) {
       return;
@@ -288,8 +284,6 @@ public final class PairwiseWorker implements Peer {
     squares = 0;
     train(effects);
   }
-
-  // Messages.
 
   private void received(Message message, Effects effects) {
     switch (message) {
@@ -453,7 +447,6 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-  /** {@code estafette.gossip.method = "ad-psgd"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerProvider {
     @Override
