@@ -4,20 +4,17 @@ import java.util.Collection;
 import org.estafette.algorithm.pace.LocalSteps;
 
 /**
- * The workers that count for the lengths and weights of rounds, and their speeds together. A live
- * worker is active unless it is set aside or passed over, whatever it is doing.
+ * Counts the active workers and sums their speeds, for the lengths and weights of rounds. A live
+ * worker is active unless it is set aside as too slow, or is expected to take no steps for now.
  */
 final class ActiveWorkers {
-  /** One worker's part in the totals. */
   final class Entry {
     private final KnownWorker worker;
     private boolean aside;
     private boolean passedOver;
     private boolean active;
 
-    /**
-     * Over the active workers in lower slots: sum of the known speeds, and number of unknown ones.
-     */
+    /** The sum of the known speeds, and the number of unknown ones, in lower active slots. */
     private double speedsBefore;
 
     private int unknownBefore;
@@ -65,7 +62,6 @@ final class ActiveWorkers {
       recount();
     }
 
-    /** Brings the totals in line with the worker's state. */
     void recount() {
       if (active != (worker.live() && !aside && !passedOver)) {
         active = !active;
@@ -119,7 +115,7 @@ final class ActiveWorkers {
     return count;
   }
 
-  /** Steps per second of the fastest; NaN if no speed is known. */
+  /** The fastest active worker's steps per second; NaN if no speed is known. */
   double fastestSpeed() {
     compare();
     return fastest;
@@ -131,8 +127,8 @@ final class ActiveWorkers {
   }
 
   /**
-   * Local steps that all together take while {@code worker} takes one; a worker of unknown speed
-   * counts as equally fast.
+   * The local steps that all workers together take while {@code worker} takes one. A worker of
+   * unknown speed counts as equally fast.
    */
   double stepsPerStepOf(KnownWorker worker) {
     sum();

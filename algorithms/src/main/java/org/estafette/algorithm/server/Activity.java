@@ -27,13 +27,13 @@ sealed interface Activity {
   /**
    * The worker holds the steps of its {@link Round}.
    *
-   * @param race null unless another worker has the same steps of the budget
+   * @param race null unless another worker trains the same steps of the budget
    */
   record Training(@Nullable TrainOrder overlapped, @Nullable Race race) implements Activity {}
 
-  /** The worker is on a round whose steps have gone back, so its push will be refused. */
+  /** The worker's steps have returned to the budget, so its push will be refused. */
   enum Voided implements Activity {
-    /** The worker's rival has pushed first. */
+    /** The run has gone on without the round, as when a backup worker has pushed first. */
     OVERTAKEN,
     /** The round was assigned in quarantine, and only shows whether the worker has recovered. */
     ON_PROBATION;
@@ -44,13 +44,13 @@ sealed interface Activity {
     }
   }
 
-  /** The server has no round for the worker, and will send one unasked. */
+  /** The server has no round for the worker now, and will send one without a further request. */
   record Waiting(@Nullable Voided voided) implements Activity {}
 
   /** The worker is not in the run. */
   record Gone(@Nullable Voided voided) implements Activity {}
 
-  /** A worker that is late with a round, and one that repeats it. The first push counts. */
+  /** A worker that is late with a round, and the backup that repeats it. The first push counts. */
   record Race(KnownWorker late, KnownWorker backup) {
     KnownWorker rivalOf(KnownWorker worker) {
       return worker == late ? backup : late;

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * are exempt.
  */
 final class AdmissionGuard {
-  /** A script that joins may have a larger batch than the run, but not by more than this factor. */
+  /** A joining script's batch may exceed the run's by at most this factor. */
   private static final int MOST_OVERSIZE = 64;
 
   private final long run;
@@ -57,20 +57,22 @@ final class AdmissionGuard {
   private final boolean normalized;
   private final double leastEncodedRate;
 
-  /** Pushes that were accepted, of all workers. */
+  /** The number of accepted pushes of all workers. */
   private long accepted;
 
-  /** By worker, the accepted pushes that are its own, or are older than its recent refusals. */
+  /**
+   * For each worker, the accepted pushes that do not show others to succeed while it fails: its
+   * own, and those from before its recent refusals.
+   */
   private final Map<PeerId, Long> acceptedBeforeRefusals = new HashMap<>();
 
   /**
-   * What a check has found.
+   * The result of checking a push.
    *
    * @param refusal null if the push may be applied
-   * @param inconclusive see {@link HonestPushes#isInconclusive}
+   * @param inconclusive whether the push shows nothing of its worker's health
    */
   record Checked(Outcome.@Nullable Refused refusal, PushSize size, boolean inconclusive) {
-    /** Before the values were looked at. */
     static Checked unmeasured(Outcome.Refused why) {
       return new Checked(why, new PushSize(0, 0, 1, Double.NaN), false);
     }
@@ -104,7 +106,7 @@ final class AdmissionGuard {
                 Math.sqrt(model.shape().length()),
                 server.stepScale().peakRate(server.rate(), server.budget()))
             : new NormHistory(plan, Double.NaN, 0);
-    // Otherwise a worker's own data may be fitted perfectly.
+    // Plain SGD on a worker's own data may fit it perfectly, and then pushes zeros.
     this.expectsMovement = honest.alwaysMove() && comparesNorms() && (normalized || sharedData);
     this.outliers = plan.outliers() ? new Outliers(model.shape().length(), server.seed()) : null;
   }
@@ -126,12 +128,11 @@ final class AdmissionGuard {
     return Double.isFinite(plan.normFactor());
   }
 
-  /** Whether a push counts only for the round that is assigned: for its steps, or for the model. */
+  /** Whether a push counts only if it belongs to the round that its sender is assigned. */
   boolean bindsRounds() {
     return bindsRounds;
   }
 
-  /** Refuses messages of another run or of an outdated incarnation. */
   Outcome.@Nullable Refused checkOrigin(Header h) {
     KnownWorker worker = workers.find(h.sender());
     if (h.run() != run) {
@@ -239,7 +240,7 @@ final class AdmissionGuard {
               + worker.assignedSteps()
               + " that were assigned)");
     }
-    // It weighs the push.
+    // The count may weigh the push, so a worker must not be able to inflate it.
     long perToken = honest.termsPerToken();
     if (Math.ceilDiv(push.report().counted(), perToken) > push.report().tokens()) {
       return new Outcome.Refused(
@@ -251,7 +252,7 @@ final class AdmissionGuard {
               + (perToken == 1 ? "" : " times " + perToken)
               + ")");
     }
-    // Where batches can be cut, the tokens tell a resumed run how far it has come.
+    // Where batches can be divided, a resumed run derives its position from the tokens.
     long mostTokens = (long) push.report().steps() * batch.samples() * batch.sampleTokens();
     if (batch.samples() > 1
         && mostTokens > 0
@@ -268,8 +269,7 @@ final class AdmissionGuard {
     }
     boolean assigned = worker.training() || voided == Voided.ON_PROBATION;
     if (bindsRounds && (!assigned || h.round() != worker.roundNumber())) {
-      // Its steps went back to the queue, so another worker may have them by now, or its shard is
-      // not known.
+      // Another worker may have the round's steps by now, or its shard is no longer known.
       return new Outcome.Refused(Refusal.ROUND_OVER, "round " + h.round() + " is not assigned");
     }
     return null;
@@ -340,17 +340,16 @@ final class AdmissionGuard {
     return push.report().tokens() == 0 && worker.round().share() < 1;
   }
 
-  /** Whether a push leaves a probation as it is. The last worker must be able to end it. */
+  /** An inconclusive push counts towards a release only if no trusted worker is left. */
   private boolean saysNothing(Checked push) {
     return push.inconclusive() && workers.anyTrusted(_ -> true);
   }
 
-  /** Gives a new start to a worker that may have been repaired. */
+  /** Clears the suspicion of a worker that may have been repaired. */
   void forgetEvidence(PeerId worker) {
     honest.forget(worker);
   }
 
-  /** See {@link HonestPushes#trust}. */
   double trust(PseudoGradient push) {
     return honest.trust(push.header().sender());
   }
@@ -365,18 +364,14 @@ final class AdmissionGuard {
         && (encoding == null || encoding.codec().endsWith("-bit"));
   }
 
-  /** The norm that a push would have if it covered all parameters, so that any two compare. */
+  /** The norm that a push would have if it covered all parameters, to make pushes comparable. */
   static double wholeNorm(PseudoGradient push, double squared) {
     Coverage coverage = push.report().coverage();
     return Math.sqrt(
         coverage.isAll() ? squared : squared * push.delta().values().length() / coverage.size());
   }
 
-  /**
-   * Records a push as accepted.
-   *
-   * @return weight in (0, 1] from the plan's norm clipping
-   */
+  /** Records a push as accepted, and returns the factor in (0, 1] that clips its norm. */
   double recordAndWeigh(PseudoGradient push, Checked checked, KnownWorker worker, Effects effects) {
     PushSize size = checked.size();
     double factor = plan.clip().factor(size.norm(), history.typical(size.steps()));
@@ -392,7 +387,7 @@ final class AdmissionGuard {
     }
     double ratio = history.ratio(size);
     history.accepted(size);
-    // Pushes of other parameters point elsewhere by design.
+    // A push that covers only some parameters differs in direction even if it is sound.
     if (outliers != null && push.report().coverage().isAll()) {
       report(worker, outliers.accepted(worker.id().slot(), push.toSample(), ratio), effects);
     }
@@ -404,14 +399,13 @@ final class AdmissionGuard {
     return honest.isMarked(worker) || (outliers != null && outliers.isMarked(worker.slot()));
   }
 
-  /** Both tests share one flag, which stays while either marks the worker. */
+  /** Two tests can mark an outlier, and the mark is cleared only when neither does. */
   private void report(KnownWorker worker, Outliers.@Nullable Finding found, Effects effects) {
     if (found != null && (found.marked() || !isMarked(worker.id()))) {
       effects.decided(new Decision.Outlier(worker.id(), found.marked(), found.reason()));
     }
   }
 
-  /** Removes a worker that left or was quarantined from the outlier statistics. */
   void left(KnownWorker worker) {
     history.gone(worker.id().slot());
     if (outliers != null) {
@@ -420,11 +414,6 @@ final class AdmissionGuard {
     honest.left(worker.id());
   }
 
-  /**
-   * Releases a worker from quarantine at an operator's request.
-   *
-   * @param by the operator's name
-   */
   Release release(PeerId id, String by, Effects effects) {
     KnownWorker worker = workers.find(id);
     if (worker == null) {
@@ -439,7 +428,7 @@ final class AdmissionGuard {
     return Release.DONE;
   }
 
-  /** See {@link Server#quarantine}. The fault is proven, so it needs no majority. */
+  /** The caller has proof of the fault, so this quarantine needs no healthy majority. */
   boolean quarantine(PeerId id, Refusal reason, String detail, Effects effects) {
     KnownWorker worker = workers.find(id);
     if (worker == null || plan.refusals() == 0) {
@@ -454,12 +443,10 @@ final class AdmissionGuard {
     return true;
   }
 
-  /** The size of pushes no longer follows the plan's learning rate. */
   void forgetRates() {
     history.forgetRates();
   }
 
-  /** Records a refused push or a round that diverged, which may quarantine its sender. */
   void refused(Header h, Outcome.Refused why, Checked checked, Effects effects) {
     PushSize size = checked.size();
     KnownWorker worker = workers.find(h.sender());
@@ -496,7 +483,7 @@ final class AdmissionGuard {
     }
   }
 
-  /** Quarantine is only sound for a minority, or while another worker shows that training works. */
+  /** A worker is quarantined only while a majority is not, or another's pushes pass. */
   private boolean mayQuarantine(KnownWorker worker) {
     boolean othersPass = accepted > acceptedBeforeRefusals.getOrDefault(worker.id(), 0L);
     if (comparesNorms() && othersPass && workers.anyTrusted(w -> w.receipts.hasContributed())) {
@@ -517,11 +504,7 @@ final class AdmissionGuard {
     return GuardState.of(history, statuses, outliers);
   }
 
-  /**
-   * Restores a saved state; the workers must be restored first.
-   *
-   * @param rate the learning rate that many local steps ago
-   */
+  /** Call this after restoring the workers. {@code rate} gives the rate so many steps ago. */
   void restore(GuardState state, LongToDoubleFunction rate) {
     history.restore(state, rate);
     honest.restore(state);
@@ -537,7 +520,6 @@ final class AdmissionGuard {
     }
   }
 
-  /** Records that a worker has reported NaN or infinity itself, and returns its outcome. */
   Outcome.Refused diverged(Header h, Effects effects) {
     Outcome.Refused why =
         new Outcome.Refused(Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
@@ -546,9 +528,7 @@ final class AdmissionGuard {
     return why;
   }
 
-  /**
-   * An encoded push also holds what earlier rounds left out, whose rate may have been far higher.
-   */
+  /** Error feedback adds earlier rounds to an encoded push, whose rate may have been far higher. */
   private double rateOf(PseudoGradient push, KnownWorker worker) {
     double rate = worker.round().rate();
     boolean encoded = EncodedVector.encoding(push.delta()) != null;

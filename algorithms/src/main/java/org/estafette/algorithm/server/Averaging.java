@@ -4,11 +4,11 @@ import org.estafette.algorithm.RoundReport;
 
 /** How a round's pushes are weighted. */
 public enum Averaging {
-  /** Equally, as in DiLoCo. */
+  /** Every push counts equally, as in DiLoCo. */
   UNIFORM,
-  /** By the tokens that counted, as FedAvg weights by samples. */
+  /** A push counts by its tokens with a loss, as FedAvg weights by samples. */
   TOKENS,
-  /** By those tokens times those of a step, as in Decoupled DiLoCo (arXiv 2604.21428). */
+  /** A push counts by its tokens times its tokens per step (Decoupled DiLoCo, arXiv 2604.21428). */
   QUALITY;
 
   /** A push's weight, relative to the others of its round. */

@@ -12,9 +12,9 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The round that a server's workers share at present: its deadline, and who has work that ends by
- * then. An asynchronous server answers them together, so that they go on from one model. It gives
- * up on those that are late, and so a worker that fails costs the others a part of one round.
+ * The round that workers share at present, with its deadline and its members, whose work should end
+ * by then. An asynchronous server answers the members together, so that they go on from one model.
+ * It gives up on late members, so a failure costs the others only a part of a round.
  */
 final class CommonRound {
   private final Roster roster;
@@ -28,7 +28,7 @@ final class CommonRound {
   private long turn;
   private long begun;
 
-  /** Whether a worker has got this turn. */
+  /** Whether any worker has been given the current turn, which selects the fragment to send. */
   private boolean taken;
 
   CommonRound(Roster roster, SlowWorkers slowWorkers, double patience) {
@@ -48,7 +48,7 @@ final class CommonRound {
     deadline = plan.common() ? now + plan.seconds() : Double.NaN;
   }
 
-  /** How often it has begun anew, with or without a deadline. */
+  /** The number of calls of {@link #begin}, including those that set no deadline. */
   long begun() {
     return begun;
   }
@@ -63,25 +63,23 @@ final class CommonRound {
     return deadline - now;
   }
 
-  /** Whether the worker is meant to take part. */
+  /** Whether the plan has the worker take common rounds. */
   boolean includes(KnownWorker worker) {
     return roster.plan().includes(roster.pace(worker));
   }
 
-  /** Gives a worker the {@linkplain org.estafette.algorithm.PushFormat#turn turn} of this round. */
   long takeTurn() {
     taken = true;
     return turn;
   }
 
-  /** Whether the push of an overlapped round, whose base is sent now, belongs to this round. */
+  /** Whether the push of an overlapped round that is assigned now would arrive in this round. */
   boolean isInTime(KnownWorker worker, TrainOrder order, double now) {
     Pace pace = roster.pace(worker);
     double steps = pace.seconds(new Work(order.steps(), order.share()));
     return roster.plan().includes(pace) && now + Math.max(steps, pace.hidden()) <= end();
   }
 
-  /** Records whether the work that a worker has just begun belongs to this round. */
   void assigned(KnownWorker worker, boolean member) {
     if (member) {
       members.add(worker);
@@ -94,7 +92,7 @@ final class CommonRound {
     return members.contains(worker);
   }
 
-  /** The time after which nobody is awaited. */
+  /** The time after which the server no longer waits for late members. */
   double end() {
     return deadline + patience * roster.plan().seconds();
   }
@@ -105,15 +103,14 @@ final class CommonRound {
   }
 
   /**
-   * Whether a worker that has just pushed is answered only when the round is over. One that has
-   * missed the round before catches up if any work fits into the rest of this one.
+   * Whether the answer to a worker's push waits until the round is over. A worker that has missed
+   * the previous round is answered at once if any work fits into the rest of this one.
    */
   boolean holds(KnownWorker worker, double now) {
     return isMember(worker)
         || (includes(worker) && roster.sharedWork(roster.pace(worker), left(now)) == null);
   }
 
-  /** Null if no round has begun. */
   @Nullable Double deadline() {
     return exists() ? deadline : null;
   }
@@ -122,7 +119,6 @@ final class CommonRound {
     return new ScheduleState.Turn(turn, taken);
   }
 
-  /** Goes on from a saved simulation, whose workers have been restored. */
   void restore(ScheduleState saved, KnownWorkers workers) {
     deadline = Objects.requireNonNullElse(saved.deadline(), Double.NaN);
     if (saved.turn() != null) {

@@ -6,8 +6,8 @@ import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.TrainOrder;
 
 /**
- * Tells from measured speeds and links who would deliver which steps when, so that workers that
- * share their steps finish together.
+ * Predicts from measured speeds and links when each worker would deliver further steps, so that the
+ * last steps of a run can be divided for all workers to finish together.
  */
 final class Deliveries {
   /** Keeps rounding errors from breaking a tie. */
@@ -30,7 +30,8 @@ final class Deliveries {
   }
 
   /**
-   * When a worker will have pushed all its rounds. One that is overdue may well take as long again.
+   * When the worker will have pushed all its rounds. An overdue push is expected after as much time
+   * again as it is late.
    */
   private static double free(KnownWorker worker, double now) {
     double pushed = worker.training() ? now + Math.abs(due(worker) - now) : now;
@@ -42,16 +43,16 @@ final class Deliveries {
   }
 
   /**
-   * The most steps of the wanted work of which the others would deliver none sooner. Of the workers
-   * that count, the one that would deliver first always gets a step.
+   * The most steps of the wanted work that no other worker would deliver sooner. The worker that
+   * would deliver first always gets a step.
    *
-   * @param left batches that nobody has
-   * @param prefetched whether they would follow the worker's current round without a wait
+   * @param left the unassigned batches
+   * @param prefetched whether the steps would follow the worker's current round without a wait
    */
   int stepsFor(KnownWorker worker, Work wanted, long left, boolean prefetched, double now) {
     IntToDoubleFunction delivered;
     if (!worker.timings.speedKnown()) {
-      // Nothing speaks against it yet. If it turns out to be slow, its round is repeated.
+      // A worker of unknown speed counts as the fastest. If it is slow, a backup takes over.
       delivered = steps -> now + (steps + worker.assignedSteps()) / workers.active.fastestSpeed();
     } else {
       double begins = free(worker, now) + worker.timings.forWholePush();
@@ -73,7 +74,7 @@ final class Deliveries {
     return fit;
   }
 
-  /** The batches that all others could deliver before that time, beyond those that they have. */
+  /** The further batches that all other workers could deliver before that time. */
   private double othersBefore(double time, KnownWorker worker, double now) {
     double steps = 0;
     for (KnownWorker other : workers.all()) {
@@ -86,10 +87,7 @@ final class Deliveries {
     return steps;
   }
 
-  /**
-   * Whether a third worker that is still busy would deliver the holder's round sooner than the idle
-   * one.
-   */
+  /** Whether a third, busy worker would deliver the holder's round sooner than the idle one. */
   boolean anotherIsSooner(KnownWorker idle, KnownWorker holder, double now) {
     double own = now + idle.timings.roundSeconds(holder.round().work(), false);
     return workers.all().stream()
@@ -98,7 +96,7 @@ final class Deliveries {
             w -> free(w, now) + w.timings.roundSeconds(holder.round().work(), false) < own - TIE);
   }
 
-  /** Whether steps can be left to this worker. When a void round ends, nobody knows. */
+  /** Whether the worker can be relied on for steps. The end of a voided round is unpredictable. */
   private static boolean counts(KnownWorker worker) {
     return worker.live()
         && !worker.participation.aside()

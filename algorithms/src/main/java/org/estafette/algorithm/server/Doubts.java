@@ -11,14 +11,14 @@ import org.estafette.algorithm.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects from a server's decisions which workers the result of a run should be doubted for: those
- * that were in quarantine, are outliers, or ended with unusable pushes while others did not.
+ * Collects from a server's decisions the workers that may have harmed a run: those that were in
+ * quarantine, are outliers, or ended with unusable pushes while others did not.
  */
 public final class Doubts {
-  /** Pushes of a worker that may be applied before it is noticed. */
+  /** A faulty worker is assumed to be noticed within this many applied pushes. */
   private static final int UNNOTICED = 64;
 
-  /** Pushes of an outlier after which clearing its mark no longer ends the doubt. */
+  /** After this many applied pushes of an outlier, the doubt outlasts its mark. */
   private static final int LASTING = 32;
 
   /**
@@ -31,16 +31,16 @@ public final class Doubts {
   public record Doubt(PeerId worker, String reason, @Nullable Long goodVersion) {}
 
   private static final class Worker {
-    /** The versions from before its latest pushes were applied. */
+    /** The model's version before each of the worker's latest applied pushes. */
     final ArrayDeque<Long> before = new ArrayDeque<>();
 
-    /** The oldest of these when it was first marked or put in quarantine. */
+    /** The oldest version in {@link #before} when the worker was first marked or quarantined. */
     @Nullable Long goodVersion;
 
     int refusedInARow;
     int appliedWhileMarked;
 
-    // Reasons: until its next push is applied, until its mark is cleared, and for good.
+    // The next applied push ends the first reason, a cleared mark the second, nothing the third.
     @Nullable String refused;
     @Nullable String marked;
     @Nullable String settled;
@@ -60,7 +60,6 @@ public final class Doubts {
 
   private final Map<PeerId, Worker> workers = new TreeMap<>();
 
-  /** Takes note of a decision. */
   public void decided(Decision decision) {
     switch (decision) {
       case Decision.Applied a -> applied(a.header().sender(), a.version());
@@ -77,7 +76,7 @@ public final class Doubts {
     return workers.computeIfAbsent(id, unused -> new Worker());
   }
 
-  /** A push has made that version. */
+  /** Records that the worker's push has produced that version of the model. */
   public void applied(PeerId id, long version) {
     Worker worker = worker(id);
     if (worker.before.size() == UNNOTICED) {
@@ -101,25 +100,20 @@ public final class Doubts {
     worker.refused = what + " refused: " + reason.key() + ", " + detail;
   }
 
-  /** A worker was put in quarantine. */
   public void quarantined(PeerId id, String reason) {
     Worker worker = worker(id);
     worker.goodVersion = worker.goodVersion();
     worker.settled = "it was put in quarantine: " + reason;
   }
 
-  /**
-   * A worker was marked as an outlier.
-   *
-   * @param reason null if its mark was cleared
-   */
+  /** Records that a worker was marked as an outlier; a null reason clears the mark. */
   public void outlier(PeerId id, @Nullable String reason) {
     Worker worker = worker(id);
     worker.goodVersion = worker.goodVersion();
     worker.marked = reason == null ? null : "it was marked as an outlier: " + reason;
   }
 
-  /** The good pushes of the next worker in its slot must not clear its mark. */
+  /** A departed worker's mark is final, or the next worker in its slot could clear it. */
   private void left(PeerId id) {
     Worker worker = workers.get(id);
     if (worker != null) {
@@ -127,19 +121,17 @@ public final class Doubts {
     }
   }
 
-  /** Continues with a doubt of the run before it was resumed. */
+  /** Restores a doubt from before the run was resumed. */
   public void restore(Doubt doubt) {
     Worker worker = worker(doubt.worker());
     worker.settled = doubt.reason();
     worker.goodVersion = doubt.goodVersion();
   }
 
-  /** Frees what is known of a worker that has long been gone, unless it is doubted. */
   public void forget(PeerId id) {
     workers.computeIfPresent(id, (unused, worker) -> worker.reason(true) == null ? null : worker);
   }
 
-  /** The doubts at this moment, by worker. */
   public List<Doubt> all() {
     // If nobody's pushes pass, the run is at fault, and not a machine.
     boolean somePass =
@@ -147,7 +139,7 @@ public final class Doubts {
     return all(somePass);
   }
 
-  /** The same without those that a single good push would end. */
+  /** The doubts that a single good push would not end. */
   public List<Doubt> lasting() {
     return all(false);
   }

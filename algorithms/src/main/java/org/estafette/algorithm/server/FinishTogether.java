@@ -20,7 +20,7 @@ final class FinishTogether extends FreeRunning {
 
   private final Deliveries deliveries;
 
-  /** The fastest worker's steps that an exchange may last before short rounds become too stale. */
+  /** The longest exchange, in steps of the fastest worker, at which short rounds do not expire. */
   private final double longestExchange;
 
   FinishTogether(ParameterServer server, double longestExchange) {
@@ -30,8 +30,8 @@ final class FinishTogether extends FreeRunning {
   }
 
   /**
-   * Steps that came back make short rounds, which would expire on a slow link again and again. They
-   * are left to a worker with a better one.
+   * Returned steps make short rounds, which would expire again and again on a slow link. Such steps
+   * are left to a worker with a faster link.
    */
   @Override
   boolean standsBack(KnownWorker worker) {
@@ -57,7 +57,7 @@ final class FinishTogether extends FreeRunning {
             deliveries.stepsFor(worker, wanted.withSteps(steps), leftFor(worker), false, at));
   }
 
-  /** Only another push brings in the steps that a worker holds back, unless others repeat them. */
+  /** Whether the worker needs a round to send its held-back steps, which beats repeating them. */
   private boolean isWorthALastRound(KnownWorker worker) {
     double ownRound = worker.timings.roundSeconds(1) + worker.timings.forWholePush();
     return worker.heldBack.needsAnotherRound()
@@ -83,9 +83,7 @@ final class FinishTogether extends FreeRunning {
     idle.employ(at, effects);
   }
 
-  /**
-   * A worker may get nothing because others should be quicker, so the timer checks that they are.
-   */
+  /** A worker may get no steps because others should be quicker. The timer checks that they are. */
   @Override
   void employ(double at, Effects effects) {
     idle.wake(at, effects);
@@ -130,7 +128,7 @@ final class FinishTogether extends FreeRunning {
         : round.assignedAt() + again;
   }
 
-  /** If one worker's step would come too late, so would a slower one's. */
+  /** Ranks by the time of the smallest round: if that is too long, so is a slower worker's. */
   @Override
   double rank(KnownWorker worker) {
     return worker.participation.aside() || worker.standing.suspect()

@@ -7,8 +7,8 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.scheduler.Work;
 
 /**
- * Gives the last steps to whoever asks first. A worker that may have data of its own gets the time
- * that its speed needs.
+ * Gives the last steps to whichever worker asks first. A worker may have data that the others lack,
+ * so its round is overdue only by the standard of its own speed.
  */
 final class FirstComeFirstServed extends FreeRunning {
   FirstComeFirstServed(ParameterServer server) {

@@ -9,16 +9,14 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards every call. For servers that wrap another one: override what should differ. */
+/** Forwards every call to a server that it owns. Subclasses override what should differ. */
 public class ForwardingServer implements Server {
   private final Server to;
 
-  /** Forwards to {@code to}, which it owns from now on. */
   public ForwardingServer(Server to) {
     this.to = to;
   }
 
-  /** The server inside all that wrap it. */
   static Server innermost(Server server) {
     return server instanceof ForwardingServer outer ? innermost(outer.to) : server;
   }

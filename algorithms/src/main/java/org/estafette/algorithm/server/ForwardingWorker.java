@@ -5,11 +5,10 @@ import org.estafette.algorithm.Event;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards every call. For workers that wrap another one: override what should differ. */
+/** Forwards every call to a worker that it owns. Subclasses override what should differ. */
 public class ForwardingWorker implements ServerWorker {
   private final ServerWorker to;
 
-  /** Forwards to {@code to}, which it owns from now on. */
   public ForwardingWorker(ServerWorker to) {
     this.to = to;
   }

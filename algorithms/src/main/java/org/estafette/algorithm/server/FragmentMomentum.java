@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The momentum of {@link DelayedNesterov} for {@link LongRounds}, with a period for each fragment.
  * Each push moves the model at once, and counts into the buffer b of its fragment. The paper renews
- * the momentum after N pushes. Here workers come and go, so a period ends when one of them pushes a
+ * the momentum after N pushes. Here workers come and go, so a period ends when any worker pushes a
  * fragment again, and before that push is added:
  *
  * <pre>
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * needed: the anchor x + βm, as it was at that moment.
  */
 final class FragmentMomentum {
-  /** The name of the saved anchor goes on with the slots that have pushed in this period. */
+  /** The prefix of the saved anchor's name. The slots that have pushed in this period follow. */
   private static final String ANCHOR = "long-round-anchor";
 
   private record Fragment(int turn, int count) {}
@@ -47,9 +47,9 @@ final class FragmentMomentum {
   private @Nullable FlatVector anchor;
 
   /**
-   * Renews the momentum if that push begins a period. Call it before the push is added.
+   * Renews the momentum if the push begins a new period. Call this before adding the push.
    *
-   * @param parameters x, which is asked for only if it is needed
+   * @param parameters supplies x, and is called only if x is needed
    */
   void before(PseudoGradient push, LongRounds rounds, Supplier<FlatVector> parameters) {
     if (rounds.momentum() == 0) {
@@ -57,7 +57,7 @@ final class FragmentMomentum {
       return;
     }
     Blocks blocks = push.report().part() == null ? null : EncodedVector.blocks(push.delta());
-    // A worker that cannot send fragments would end all their periods with each push.
+    // A worker that cannot send fragments would end every fragment's period with each push.
     if (blocks == null && (rounds.inFragments() || push.report().part() != null)) {
       return;
     }
@@ -81,7 +81,7 @@ final class FragmentMomentum {
     anchor.copyFrom(x);
   }
 
-  /** Renews the momentum in those blocks, or else in all. The new one is anchor − x. */
+  /** Renews the momentum, to anchor − x, in the given blocks; null stands for all parameters. */
   private static void renew(@Nullable Blocks blocks, FlatVector x, FlatVector anchor, double beta) {
     double step = beta * beta / (1 + beta);
     moveAway(blocks, x, step, anchor);
@@ -99,12 +99,11 @@ final class FragmentMomentum {
     }
   }
 
-  /** Whether a state may have a vector of this name or lack it. */
   static boolean owns(String name) {
     return name.startsWith(ANCHOR);
   }
 
-  /** Adds the anchor, if it is in use. Fragments overlap, so no saved simulation has any. */
+  /** Saves the whole model's anchor. Fragments imply overlap, with which no simulation resumes. */
   void addTo(Map<String, FlatVector> vectors) {
     BitSet slots = pushed.get(WHOLE);
     if (anchor != null && slots != null) {
@@ -114,7 +113,7 @@ final class FragmentMomentum {
     }
   }
 
-  /** Goes on from a copy of the saved anchor, or else without momentum. */
+  /** Restores the saved anchor; without one, the momentum starts from zero. */
   void restore(Map<String, FlatVector> vectors) {
     pushed.clear();
     vectors.forEach((name, saved) -> {

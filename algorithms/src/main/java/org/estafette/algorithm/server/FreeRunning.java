@@ -16,9 +16,9 @@ import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets each worker go on as soon as the mailbox has answered it. Those of a common round or a grace
- * window wait for each other, but only briefly for one that is late or has failed. Some run out of
- * work while others still train, so the subclasses say when {@link IdleWorkers} repeat late rounds.
+ * The pacing of an asynchronous server: each worker goes on once the mailbox has answered it. The
+ * workers of a common round or a grace window wait for each other, but only briefly for a late one.
+ * Subclasses decide when {@link IdleWorkers} repeat late rounds at the end of a run.
  */
 abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, FinishTogether {
   final IdleWorkers idle;
@@ -27,7 +27,7 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
   private final Weighting weighting;
   private final GraceWindow grace;
 
-  /** False for runs that began when a window was as long as its slowest worker liked. */
+  /** Whether a grace window limits each wait to a share of the waiting worker's own round. */
   private final boolean limitsWaits;
 
   FreeRunning(ParameterServer server) {
@@ -164,7 +164,7 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
     }
     worker.receipts.recordSeen(h);
     replan(at);
-    // A worker asks again and again while it waits, and each answer would bring a whole model.
+    // A waiting worker pulls again after each timeout, and each answer would cost a whole model.
     if (!(worker.waiting() && worker.participation.aside())) {
       reply(worker, h.sequence(), outcome, at, effects);
     }
@@ -195,7 +195,7 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
         effects);
   }
 
-  /** Ends the worker's round. If it has spoiled the steps, the workers that wait get them first. */
+  /** Returns the worker's steps to the budget. Other workers get those of a suspect first. */
   private void passOn(KnownWorker worker, double at, Effects effects) {
     budget.reclaim(worker);
     if (worker.standing.suspect()) {
@@ -224,9 +224,7 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
     }
   }
 
-  /**
-   * Plans anew for other workers or speeds. A common round that is under way keeps its deadline.
-   */
+  /** Plans anew after workers or speeds have changed. A running common round keeps its deadline. */
   private void replan(double at) {
     if (held.isEmpty() && common.isOver(at)) {
       common.begin(at);
@@ -286,7 +284,7 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
     return held.windowEnds();
   }
 
-  /** A window without an end waits for the workers that the mailbox keeps. */
+  /** A window without an end time is no timer: it waits for pushes that the mailbox may keep. */
   @Override
   boolean answersLater() {
     return !held.isEmpty() && !Double.isNaN(held.windowEnds());
@@ -318,34 +316,28 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
   /** Finds work for the idle workers, and sets the timer for the next attempt. */
   abstract void employ(double at, Effects effects);
 
-  /** Called when a worker may have been left without work. */
   void onIdle(Effects effects) {}
 
-  /** Called when the server has handled an event. */
   void afterEvent(double at, Effects effects) {}
 
-  /**
-   * The idle worker that would repeat a round with that work.
-   *
-   * @param idle the fastest first
-   */
+  /** Chooses the worker that repeats a late round, from a list with the fastest first. */
   abstract KnownWorker backupAmong(List<KnownWorker> idle, Work work);
 
   /** The time from which the backup should repeat the holder's round. */
   abstract double repeatAt(KnownWorker holder, KnownWorker backup, double now);
 
   /**
-   * The worker's rank in the competition for steps. If it gets none, neither does a worker whose
-   * rank is as high or higher. NaN if it does not compete.
+   * The worker's rank in the competition for the last steps, where lower is better. If a worker
+   * gets no steps, neither does one of the same or a higher rank. NaN if it does not compete.
    */
   double rank(KnownWorker worker) {
     return Double.NaN;
   }
 
   /**
-   * Whether a grace window that holds these answers should stay open for the other's push. A window
-   * that is a share of a round lets no worker wait for more than that share of its own round, or of
-   * the steps that it waits for. A push that is overdue by as much is not expected any more.
+   * Whether a grace window with these answers should stay open for the other worker's push. No
+   * worker waits longer than the window's share of its own round, or of the time that it would need
+   * for the other's steps. An overdue push is expected after as much time again as it is late.
    */
   boolean isWorthWaitingFor(KnownWorker other, List<HeldAnswers.Answer> held, double at) {
     if (!limitsWaits) {
@@ -375,18 +367,18 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
   }
 
   /**
-   * When a round has taken twice as long as it should over the backup's link, and some seconds
-   * more.
+   * The time at which the holder's round has taken twice as long as it should over the backup's
+   * link, plus a few seconds.
    *
-   * @param standard whose speed the round should have
-   * @param fallback whose speed counts if that one is unknown
+   * @param standard gives the speed that the round should have
+   * @param fallback gives the speed if that of {@code standard} is unknown
    */
   static double overdueAt(
       KnownWorker holder, KnownWorker backup, Timings standard, Timings fallback) {
     Round round = holder.round();
     Timings known = standard.speedKnown() ? standard : fallback;
     double training = known.speedKnown() ? round.steps() * known.steps.step(round.share()) : 0;
-    // A push that brings earlier steps too is awaited longer, unless they are quicker to repeat.
+    // A push that also carries held-back steps gets more time, at most that of repeating them.
     double ofHeldBack =
         known.speedKnown()
             ? Math.min(

@@ -18,7 +18,6 @@ final class HeldAnswers {
   /** Seconds that keep rounding errors from breaking a tie. */
   static final double TIE = 1e-9;
 
-  /** The answer to the worker's push with that sequence number. */
   record Answer(KnownWorker worker, long sequence, Outcome outcome) {}
 
   private final GraceWindow grace;
@@ -40,7 +39,6 @@ final class HeldAnswers {
     held.add(new Answer(worker, sequence, outcome));
   }
 
-  /** Records the length of a pushed round, of which the window may be a share. */
   void roundTook(double seconds) {
     longestRound = Math.max(longestRound, seconds);
   }
@@ -57,7 +55,7 @@ final class HeldAnswers {
     return held.isEmpty();
   }
 
-  /** Keeps the answers of a common round's workers until its end, and returns the others. */
+  /** Holds the answers of the common round's workers until its end, and returns the others. */
   List<Answer> keepUntilEnd(CommonRound round, double at, Effects effects) {
     List<Answer> others = held.stream().filter(a -> !round.holds(a.worker(), at)).toList();
     held.removeAll(others);
@@ -68,7 +66,7 @@ final class HeldAnswers {
     return others;
   }
 
-  /** Opens or keeps the window, or returns true if the answers are due now. */
+  /** Opens the grace window or keeps it open; returns true if the answers are due instead. */
   boolean updateWindow(long version, double at, Effects effects) {
     if (held.isEmpty()) {
       return false;
@@ -100,7 +98,7 @@ final class HeldAnswers {
     return false;
   }
 
-  /** The longest window that stalls none of the workers whose answers are held. */
+  /** The longest window that the overlapped rounds of all held workers can hide. */
   private double slack(double at) {
     double window = Double.POSITIVE_INFINITY;
     for (Answer answer : held) {
@@ -135,7 +133,6 @@ final class HeldAnswers {
     return due;
   }
 
-  /** Closes the window without answers. */
   void discard() {
     held.clear();
     windowEnds = Double.NaN;
@@ -158,7 +155,6 @@ final class HeldAnswers {
     return saved;
   }
 
-  /** Restores the window; the workers must be restored first. */
   void restore(ServerState saved) {
     held.clear();
     windowEnds = saved.windowEnds();

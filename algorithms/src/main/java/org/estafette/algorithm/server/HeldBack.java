@@ -4,7 +4,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a driver or a route of a server's {@link UnsentSteps}. A user's own server has none. */
+/** Gives drivers and routes access to a server's {@link UnsentSteps}, if it has any. */
 public final class HeldBack {
   private final @Nullable ParameterServer server;
 
@@ -12,7 +12,7 @@ public final class HeldBack {
     this.server = ForwardingServer.innermost(server) instanceof ParameterServer own ? own : null;
   }
 
-  /** Whether steps count that the model lacks in some parameters. */
+  /** Whether any counted steps are still missing from some of the model's parameters. */
   public boolean any() {
     return server != null && !server.budget.holders().isEmpty();
   }
@@ -22,13 +22,13 @@ public final class HeldBack {
     return server != null && server.budget.inLastRounds();
   }
 
-  /** Whether the worker has no round whose push could bring what its latest one has failed to. */
+  /** Whether the worker will get no further round, so that no later push can resend lost slices. */
   public boolean isLastPush(PeerId sender) {
     KnownWorker worker = find(sender);
     return worker != null && worker.waiting() && inLastRounds();
   }
 
-  /** A push whose values travelled between the workers is in the model, or slices of it are not. */
+  /** Records the end of a push's direct exchange, and whether all its slices reached the model. */
   public void arrived(PeerId sender, int incarnation, long sequence, boolean complete) {
     KnownWorker worker = find(sender);
     if (worker != null && worker.receipts.incarnation() == incarnation) {
@@ -36,7 +36,7 @@ public final class HeldBack {
     }
   }
 
-  /** Notes that the worker learns which slices the model lacks before it encodes another push. */
+  /** Records that the worker is told of its lost slices before it encodes another push. */
   public void told(PeerId sender) {
     KnownWorker worker = find(sender);
     if (worker != null) {
@@ -48,7 +48,7 @@ public final class HeldBack {
     return server == null ? null : server.workers.find(worker);
   }
 
-  /** Ends the run, or assigns steps again, if the pushes that have {@link #arrived} call for it. */
+  /** Ends the run, or assigns lost steps again, after pushes have {@link #arrived}. */
   public void review(double now, Effects effects) {
     if (server != null) {
       server.reviewHeldBack(now, effects);

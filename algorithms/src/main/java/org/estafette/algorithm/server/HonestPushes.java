@@ -6,7 +6,7 @@ import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.guard.Outliers;
 import org.jspecify.annotations.Nullable;
 
-/** What the pushes of a healthy worker look like, which depends on what its steps learn from. */
+/** Tells the guard what a healthy worker's pushes look like in this kind of training. */
 interface HonestPushes {
   /** The most terms of the loss for each token of the data. */
   default long termsPerToken() {
@@ -23,7 +23,7 @@ interface HonestPushes {
     return false;
   }
 
-  /** The steps by which the push's length is judged. Called once for each finite push. */
+  /** The number of steps by which the push's norm is judged. Called once for each finite push. */
   default int steps(PseudoGradient push) {
     return push.report().steps();
   }
@@ -33,17 +33,17 @@ interface HonestPushes {
     return false;
   }
 
-  /** Why the round should have had a gradient; null if it has one, or need not. */
+  /** Why the round should have had a gradient; null if it has one or needs none. */
   default @Nullable String missingGradient(PseudoGradient push, KnownWorker worker) {
     return null;
   }
 
-  /** Why a push of a usual length works against the run; null if it does not. */
+  /** Why a push of a usual norm points against the others' pushes; null if it does not. */
   default @Nullable String opposition(PseudoGradient push, KnownWorker worker) {
     return null;
   }
 
-  /** Returns a change of the worker's mark; null for none. */
+  /** Records an accepted push, and returns any change in the worker's mark as an outlier. */
   default Outliers.@Nullable Finding accepted(PseudoGradient push, KnownWorker worker) {
     return null;
   }
@@ -57,14 +57,12 @@ interface HonestPushes {
     return false;
   }
 
-  /** Gives a new start to a worker that may have been repaired. */
   default void forget(PeerId worker) {}
 
-  /** The worker has left, or is in quarantine. */
   default void left(PeerId worker) {}
 
   default void restore(GuardState state) {}
 
-  /** Steps on examples, each of which has a gradient. */
+  /** Supervised training, in which every step has a gradient. */
   record Steady() implements HonestPushes {}
 }

@@ -13,8 +13,8 @@ import org.estafette.algorithm.scheduler.Work;
 
 /**
  * Finds work for the waiting workers of an asynchronous server: steps that have come back, or the
- * rounds that hold up the end of a run, like the backup tasks of MapReduce. The {@link FreeRunning}
- * says when.
+ * rounds that hold up the end of a run, like the backup tasks of MapReduce. {@link FreeRunning}
+ * decides when.
  *
  * <p>A round is repeated after twice the time that the idle worker would need plus five seconds, or
  * at once if that worker is clearly quicker. Giving the last steps to any idle worker would waste a
@@ -38,7 +38,6 @@ final class IdleWorkers {
     employ(at, effects);
   }
 
-  /** Lets the policy look for work, unless the run is over. */
   void employ(double at, Effects effects) {
     if (!server.finished() && !server.coordinator.exhausted()) {
       pacing.employ(at, effects);
@@ -50,8 +49,8 @@ final class IdleWorkers {
     if (server.finished()) {
       return;
     }
-    // Asking costs a pass over all workers, so those that rank behind a loser are not asked.
-    // Whoever is quickest on a whole batch never loses to the others, so it must always be asked.
+    // Each offer costs a pass over all workers, so a worker that ranks behind one without steps is
+    // skipped. The quickest on a whole batch always gets steps, so it is never skipped.
     double loser = Double.POSITIVE_INFINITY;
     double loserOnWhole = Double.POSITIVE_INFINITY;
     for (KnownWorker w : server.workers.all()) {
@@ -73,9 +72,9 @@ final class IdleWorkers {
   }
 
   /**
-   * Once all steps are assigned, pairs the workers that are late with idle ones.
+   * Once all steps are assigned, has idle workers repeat the rounds of late ones.
    *
-   * @return seconds until the next round is late; infinite if there is none, or nobody to repeat it
+   * @return seconds until the next round is late; infinite if none will be, or no worker is idle
    */
   double repeatLateRounds(double now, Effects effects) {
     if (!server.budget.nearsItsEnd()) {
@@ -123,7 +122,6 @@ final class IdleWorkers {
         worker, worker.receipts.lastSequence(), worker.receipts.lastOutcome(), round, effects);
   }
 
-  /** Sets the timer, unless the time is infinite. */
   void lookAgainIn(double seconds, Effects effects) {
     if (Double.isFinite(seconds)) {
       timerSet = true;
@@ -142,7 +140,6 @@ final class IdleWorkers {
     return timerSet;
   }
 
-  /** Says whether the timer has outlasted a restart. */
   void restoreTimer(boolean set) {
     timerSet = set;
   }

@@ -7,18 +7,19 @@ import org.estafette.memory.Float32Vector;
 
 /**
  * Parameters that every node can compute, such as random weights from the seed. A worker on a slow
- * link offers them in its pull, and then gets the difference from them instead of whole parameters.
- * Nobody keeps them, because they are rarely needed and as large as the model.
+ * link says in its pull that it has them, and then gets only the model's difference from them. No
+ * node stores them, because they are rarely needed and as large as the model.
  *
  * <p>A worker with a codec offers the initial parameters if whole ones would take more than a
  * second, and gets the difference in 4 bits. A node that has not measured its link does so from 4
  * MB on, and asks for exact parameters if the link proves fast.
  *
- * <p>Only a script knows how it makes its parameters. Its worker offers those that it has before
- * its first round, which are the run's if all scripts use one seed or load one file.
+ * <p>The initial parameters of a script cannot be recomputed. Its worker offers the parameters that
+ * it has before its first round, which equal the run's if all scripts use one seed or load one
+ * file.
  */
 public final class InitialParameters {
-  /** The base of an answer that is a difference from them. */
+  /** The base version of an answer that is a difference from the initial parameters. */
   public static final long BASE = -1;
 
   private final boolean ofSeed;
@@ -53,7 +54,7 @@ public final class InitialParameters {
     return new InitialParameters(false, values, digest);
   }
 
-  /** Whether a worker that has trained can still make them. */
+  /** Whether a worker can still compute these parameters after it has trained. */
   public boolean lasts() {
     return ofSeed;
   }
@@ -68,7 +69,7 @@ public final class InitialParameters {
         .map(known -> new Pull.Initial(ofSeed, known));
   }
 
-  /** Whether a worker has just these. Nothing is computed unless it has any of this kind. */
+  /** Whether the offer names these parameters. The costly digest is compared last. */
   public boolean areIn(Pull.Offer offer) {
     Pull.Initial theirs = offer.initial();
     return theirs != null && theirs.ofSeed() == ofSeed && offer().equals(Optional.of(theirs));

@@ -32,10 +32,10 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
   final SlowWorkers.Rating rating = new SlowWorkers.Rating();
   final ActiveWorkers.Entry participation;
 
-  /** The number of the latest long round that it was given as the only worker. */
+  /** The number of the latest long round that the worker got while it was the only active one. */
   long lastLoneRound;
 
-  /** The share of its assigned steps that its latest push had. A subserver takes few. */
+  /** The share of its assigned steps that the worker last pushed. A subserver pushes few. */
   double shareTaken = 1;
 
   private final PeerId id;
@@ -72,7 +72,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
     activity = TRAINING;
   }
 
-  /** Adds the round that follows the current one without a wait. */
+  /** Assigns the overlapped round, which follows the current one without a wait. */
   void prefetch(TrainOrder overlapped) {
     require(training() && overlapped() == null, "get an overlapped round");
     activity = new Training(overlapped, race());
@@ -149,7 +149,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
     return voided == null ? UNANSWERED : voided;
   }
 
-  /** A transition from another state would lose steps of the budget, or count them twice. */
+  /** A forbidden transition would lose steps of the budget, or count them twice. */
   private void require(boolean allowed, String transition) {
     if (!allowed) {
       throw new IllegalStateException(id + " cannot " + transition + " in the state " + activity);
@@ -166,7 +166,9 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
     round = round.withoutRate();
   }
 
-  /** Keeps the age of the round, which is measured in the model's steps, when their count falls. */
+  /**
+   * A round's age is measured in the model's steps, so it is corrected when steps are withdrawn.
+   */
   void stepsWithdrawn(long steps) {
     round = round.afterWithdrawal(steps);
   }
@@ -219,7 +221,6 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
     return race == null ? null : race.rivalOf(this);
   }
 
-  /** Whether the current round repeats that of the rival. */
   boolean isBackup() {
     Race race = race();
     return race != null && race.backup() == this;

@@ -22,7 +22,7 @@ final class KnownWorkers {
   private static final Comparator<KnownWorker> BY_SLOT =
       Comparator.comparingInt(w -> w.id().slot());
 
-  // A list to pass over and a map to search: a tree does both too slowly for a large simulation.
+  // The list is for iteration and the map for look-up: one tree is too slow in large simulations.
   private final List<KnownWorker> bySlot = new ArrayList<>();
   private final Map<Integer, KnownWorker> index = new HashMap<>();
 
@@ -30,7 +30,6 @@ final class KnownWorkers {
 
   private final BitSet ofCoordinator = new BitSet();
 
-  /** The number of workers that cover only some of the parameters. */
   private int partial;
 
   final ActiveWorkers active = new ActiveWorkers(bySlot);
@@ -56,7 +55,6 @@ final class KnownWorkers {
     return index.get(id.slot());
   }
 
-  /** Adds a worker that has yet to join. */
   KnownWorker add(PeerId id) {
     KnownWorker worker = new KnownWorker(id, this);
     bySlot.add(-1 - Collections.binarySearch(bySlot, worker, BY_SLOT), worker);
@@ -77,7 +75,9 @@ final class KnownWorkers {
     return any(w -> w.live() && !w.standing.suspect() && condition.test(w));
   }
 
-  /** Whether the run's data needs the worker, because all faster ones take extra steps. */
+  /**
+   * Whether this is the fastest trusted worker on the run's data, while others take extra steps.
+   */
   boolean leadsRunsData(KnownWorker worker) {
     return members.anyTakesExtraSteps()
         && !anyTrusted(w -> !hasOwnData(w) && w.timings.speed() > worker.timings.speed());
@@ -109,7 +109,7 @@ final class KnownWorkers {
     partial += coverage.isAll() ? 0 : 1;
   }
 
-  /** What the worker's latest push to an asynchronous server covered; null before the first. */
+  /** The parameters that the worker's latest push covered; null if none is recorded. */
   @Nullable Coverage coverage(KnownWorker worker) {
     return coverages.get(worker);
   }
@@ -120,7 +120,6 @@ final class KnownWorkers {
     return coverage == null || CoverageParts.has(coverage, part);
   }
 
-  /** Whether some worker covers only some of the parameters. */
   boolean anyPartial() {
     return partial > 0;
   }

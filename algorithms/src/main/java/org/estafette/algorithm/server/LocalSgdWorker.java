@@ -48,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  * overlapped round ({@link Decision.Wasted}) and starts from the server's parameters.
  */
 public final class LocalSgdWorker implements ServerWorker {
-  /** Name of the timer after which an unanswered message is sent again. */
   public static final String TIMEOUT = "answer";
 
   private final long run;
@@ -72,11 +71,10 @@ public final class LocalSgdWorker implements ServerWorker {
 
   private double pushedAt;
 
-  /** See {@link RoundReport#headStart}. */
   private double headStart;
 
   /**
-   * A worker for the run with number {@code run}.
+   * Creates a worker.
    *
    * @param timeout seconds to wait for an answer before asking again; infinite to never repeat a
    *     message
@@ -151,7 +149,6 @@ public final class LocalSgdWorker implements ServerWorker {
     return unanswered == null && divergedRound == 0 && overlappedRound == null;
   }
 
-  /** Releases the push kept for repetition. */
   @Override
   public void close() {
     dropUnanswered();

@@ -21,13 +21,13 @@ import org.estafette.algorithm.server.Activity.Voided;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has all workers begin their rounds together, from the same version, once the mailbox has answered
- * the round before. One that joins, or whose push is refused, waits until then. They get the last
- * steps in the order of their slots, or evenly.
+ * The pacing of a synchronous server: all workers begin their rounds together, from the same
+ * version. A worker that joins, or whose push is refused, waits for the next round. The last steps
+ * are assigned in the order of the slots, or evenly.
  *
- * <p>The steps of a push count when it arrives, so it stays in the round even if its sender dies. A
- * worker that overlaps is given each round together with the one before. It takes its steps while
- * its push and the answer travel, so its gradients are up to one round old.
+ * <p>The steps of a push count when it arrives, so the push stays in the round even if its sender
+ * dies. A worker that overlaps trains its next round while its push and the answer travel, so its
+ * gradients are up to one round old.
  */
 final class Lockstep extends Pacing {
   private static final String QUORUM = "quorum";
@@ -36,7 +36,9 @@ final class Lockstep extends Pacing {
   private final RoundTerms terms;
   private final Aggregation aggregation;
 
-  /** The outer optimizer, if a round takes several exchanges. */
+  /**
+   * The outer optimizer if it needs several exchanges, or phases, for one round; otherwise null.
+   */
   private final @Nullable PhasedOuter phased;
 
   /** Outcome of each worker's latest message, sent with its next round. */
@@ -44,13 +46,12 @@ final class Lockstep extends Pacing {
 
   private Set<KnownWorker> selected = Set.of();
 
-  /** The workers that have pushed in this round. */
   private Set<KnownWorker> pushed = new HashSet<>();
 
-  /** Those of the exchange before: only they can take part in later phases. */
+  /** The workers that pushed in the previous exchange. Only they can take part in later phases. */
   private Set<KnownWorker> phaseParticipants = new HashSet<>();
 
-  /** The workers that have yet to be assigned the current round. */
+  /** The number of workers that have yet to be assigned the current round. */
   private int unserved;
 
   private boolean evenly;
@@ -58,7 +59,6 @@ final class Lockstep extends Pacing {
   private boolean awaitingQuorum = true;
   private boolean startHeld;
 
-  /** Whether the timer {@link #SLOW_LINKS} is set. */
   private boolean limitsWait;
 
   Lockstep(ParameterServer server, RoundTerms terms, @Nullable PhasedOuter phased) {
@@ -73,12 +73,10 @@ final class Lockstep extends Pacing {
     }
   }
 
-  /** See {@link ServerSchedule#requireSeveralWorkers}. */
   void splitEvenly() {
     evenly = true;
   }
 
-  /** See {@link ServerSchedule#holdStart}. */
   void holdStart(boolean hold) {
     startHeld = hold;
   }
@@ -128,8 +126,8 @@ final class Lockstep extends Pacing {
   }
 
   /**
-   * Sends a worker its round again, because the answer was lost. After the run's end that has no
-   * work, but stops the worker from asking. Says whether it has sent anything.
+   * Sends a worker its round again because the answer was lost, and returns whether it did. After
+   * the run's end, an answer without work stops the worker from asking.
    */
   private boolean answerAgain(KnownWorker worker, Outcome outcome, double at, Effects effects) {
     boolean due = server.finished || worker.training();
@@ -221,7 +219,7 @@ final class Lockstep extends Pacing {
     } else if (timer.equals(SLOW_LINKS) && !pushed.isEmpty()) {
       for (KnownWorker w : workers.all()) {
         if (hasUnknownLink(w)) {
-          // Its push will show the speed of its link, and it is on trial until then.
+          // The round goes on without this worker, whose push will only measure its link.
           budget.voidRound(w, Voided.OVERTAKEN);
         }
       }
@@ -273,7 +271,7 @@ final class Lockstep extends Pacing {
     running = false;
     cancelLimit(effects);
     if (pushed.isEmpty() && aggregation.aggregatesEmptyRounds()) {
-      // The mailbox never hears of a round without pushes, but an aggregation may owe it its noise.
+      // The mailbox never sees a round without pushes, but privacy must add its noise to that too.
       server.aggregate(List.of(), effects);
       effects.decided(new Decision.RoundClosed(server.version, 0, server.version));
     }
@@ -281,7 +279,7 @@ final class Lockstep extends Pacing {
     pushed = new HashSet<>();
   }
 
-  /** Aborts a multi-exchange round that cannot continue. */
+  /** Begins a round of several exchanges anew, because its participants are gone. */
   private void restartPhases() {
     if (phased != null) {
       phased.restart();
@@ -289,7 +287,7 @@ final class Lockstep extends Pacing {
     }
   }
 
-  /** A worker that overlaps has begun its next round already, and needs only its base. */
+  /** A worker that overlaps has begun its next round, and awaits only the new parameters. */
   private static boolean awaitsRound(KnownWorker w) {
     return w.waiting() || (w.holdsSteps() && !w.training());
   }
@@ -301,7 +299,7 @@ final class Lockstep extends Pacing {
         && (phased == null || phased.phase() == 0 || phaseParticipants.contains(w));
   }
 
-  /** Nobody waits for a worker that is too slow, or that may be. */
+  /** Whether the worker is or may be too slow, so that no round waits for it. */
   private boolean isOnTrial(KnownWorker w) {
     return w.participation.aside() || slowWorkers.isUntried(w);
   }
@@ -340,7 +338,9 @@ final class Lockstep extends Pacing {
     }
   }
 
-  /** Now and then, a step for which nobody waits shows whether a worker has become faster. */
+  /**
+   * Gives slow workers a trial round, for which nobody waits, to see if they have become faster.
+   */
   private void retrySlowWorkers(double at, Effects effects) {
     for (KnownWorker w : workers.all()) {
       if (w.waiting() && isOnTrial(w) && isEligible(w, at)) {
@@ -376,7 +376,7 @@ final class Lockstep extends Pacing {
     }
     long left = leftFor(worker);
     int even = (int) Math.min(steps, Math.ceilDiv(left, sharers));
-    // A single step cannot be split, and so would get no round.
+    // A last single step could not be split between two workers, so it joins this round.
     return unserved == 0 && left - even == 1 ? even + 1 : even;
   }
 

@@ -14,7 +14,6 @@ final class MailboxVectors {
 
   private final SequencedMap<String, FlatVector> bySavedName = new LinkedHashMap<>();
 
-  /** Whether a saved vector is one of a mailbox. */
   static boolean owns(String savedName) {
     return savedName.startsWith(PREFIX);
   }
@@ -29,12 +28,10 @@ final class MailboxVectors {
     return bySavedName.computeIfAbsent(PREFIX + name, _ -> shape.precision().zeros(shape.length()));
   }
 
-  /** Adds the vectors to those of a state, without copying them. */
   void addTo(Map<String, FlatVector> state) {
     state.putAll(bySavedName);
   }
 
-  /** Takes copies of the vectors that were saved. */
   void restore(Map<String, FlatVector> state) {
     bySavedName.clear();
     state.forEach((name, saved) -> {

@@ -9,7 +9,6 @@ import org.estafette.algorithm.ledger.Samples;
 public final class OpenSamples {
   private OpenSamples() {}
 
-  /** The samples of a round that the worker in that slot has. */
   static OpenSteps of(Samples samples, int batch, int slot) {
     return new OpenSteps(
         samples.step(batch),
@@ -18,7 +17,6 @@ public final class OpenSamples {
         samples.ofStep() == batch ? 0 : samples.count());
   }
 
-  /** Samples that nobody has. */
   public static List<OpenSteps> of(List<Range> ranges, int batch) {
     return ranges.stream().map(range -> of(range, batch)).toList();
   }
@@ -31,7 +29,6 @@ public final class OpenSamples {
         range.count() % batch == 0 ? 0 : range.count());
   }
 
-  /** The samples of stored steps. */
   public static List<Range> ranges(List<OpenSteps> open, int batch) {
     return open.stream().map(steps -> range(steps, batch)).toList();
   }
@@ -42,7 +39,6 @@ public final class OpenSamples {
         first, first + (open.samples() > 0 ? open.samples() : (long) open.steps() * batch));
   }
 
-  /** The number of samples in all of them. */
   public static long count(List<OpenSteps> open, int batch) {
     return open.stream().mapToLong(steps -> range(steps, batch).count()).sum();
   }

@@ -14,8 +14,9 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a server to a route that brings it only the {@linkplain Outline outlines} of pushes. The
- * server says with which factor each is to be summed, and the route brings the sums.
+ * Connects a server to the direct exchange, in which it receives only each push's {@link Outline},
+ * a summary without the values. The server chooses the factor with which each push is summed, and
+ * the exchange delivers the sums.
  */
 public final class OutlinedPushes {
   /** A push that the server has applied without its values. */
@@ -31,7 +32,7 @@ public final class OutlinedPushes {
     this.rule = rule;
   }
 
-  /** Has a server with one whole model and a {@link RuleOnSums} accept outlines from now on. */
+  /** Makes the server accept outlines. It must have one whole model and a {@link RuleOnSums}. */
   public static OutlinedPushes of(Server server) {
     return ((WholeModel) ((ParameterServer) ForwardingServer.innermost(server)).model)
         .acceptOutlines();
@@ -42,25 +43,25 @@ public final class OutlinedPushes {
     applied.add(new Applied(push.header(), Objects.requireNonNull(push.outline()), step));
   }
 
-  /** Those since the last call, in order. */
+  /** Returns the pushes that were applied since the last call, in order. */
   public List<Applied> takeApplied() {
     List<Applied> all = List.copyOf(applied);
     applied.clear();
     return all;
   }
 
-  /** See {@link RuleOnSums#complete}. */
+  /** Completes the outer steps of applied pushes, now that their sum has arrived. */
   public void complete(
       List<RuleOnSums.Step> steps, ObjDoubleConsumer<FlatVector> addSum, Effects effects) {
     rule.complete(model.toChange(effects), steps, addSum);
   }
 
-  /** Says what the latest exchange has taken, which stands for the time of each member's link. */
+  /** Records the duration of the latest exchange, which counts as that of each member's link. */
   public void exchanged(Transfer latest) {
     exchange = latest;
   }
 
-  /** Null before the first. */
+  /** The latest exchange; null before the first. */
   @Nullable Transfer exchange() {
     return exchange;
   }

@@ -7,7 +7,7 @@ import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.Work;
 
-/** A budget that only counts: each round goes on where its shard has got to. */
+/** A budget that only counts steps: each round continues where its shard's last one ended. */
 final class OwnSteps extends StepBudget {
   private final LocalSteps schedule;
 
@@ -16,7 +16,7 @@ final class OwnSteps extends StepBudget {
     this.schedule = plan.localSteps();
   }
 
-  /** The run's last round goes only to trusted workers. */
+  /** A suspect leaves the run's last round to trusted workers. */
   @Override
   long samplesFor(KnownWorker worker, boolean standsBack) {
     return coordinator.unassignedSamples() - (standsBack ? (long) schedule.fastest() * batch : 0);

@@ -12,9 +12,9 @@ import org.estafette.algorithm.scheduler.Work;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a server's workers get their next rounds, and how they share the steps that are
- * left. While there are many, a worker gets the round that its schedule wants. What becomes of
- * their pushes is up to the mailbox.
+ * Decides when a server's workers get their next rounds, and how they divide the last steps of a
+ * run. Until then, each worker gets the round that the scheduler chooses. The mailbox decides what
+ * becomes of the pushes.
  */
 abstract sealed class Pacing permits FreeRunning, Lockstep {
   final ParameterServer server;
@@ -31,20 +31,17 @@ abstract sealed class Pacing permits FreeRunning, Lockstep {
     this.slowWorkers = server.slowWorkers;
   }
 
-  /** Handles a worker that asks for work. */
   abstract void onPull(Pull pull, KnownWorker worker, double at, Effects effects);
 
-  /** Handles the sender of a refused push, which still needs parameters and work. */
+  /** Answers the sender of a refused push, which still needs parameters and work. */
   abstract void onRefused(Header h, Outcome.Refused why, double at, Effects effects);
 
   abstract void onWorkersChanged(double at, Effects effects);
 
   abstract void onTimer(String timer, double at, Effects effects);
 
-  /** Offers the unassigned steps to the workers that wait. */
   abstract void offerSteps(double at, Effects effects);
 
-  /** Called after a worker has joined. */
   void joined(Effects effects) {}
 
   /** Called after a worker has left: no push is expected from it and no answer is due. */
@@ -61,10 +58,10 @@ abstract sealed class Pacing permits FreeRunning, Lockstep {
   /** Called for a push that has been refused and discarded, before {@link #onRefused}. */
   void refused(PseudoGradient push, Outcome.Refused why, double at) {}
 
-  /** The weight that an accepted push has by itself. */
+  /** The weight of an accepted push, before the factors for staleness, trust and clipping. */
   abstract double weigh(PseudoGradient push, KnownWorker sender, double at);
 
-  /** Called for a push that the mailbox keeps waiting; says whether its steps have been counted. */
+  /** Called for a push that waits in the mailbox. Returns whether its steps have been counted. */
   abstract boolean keep(PseudoGradient push, KnownWorker sender, Effects effects);
 
   /** Counts the steps of a push that has just gone into the model. */
@@ -72,11 +69,7 @@ abstract sealed class Pacing permits FreeRunning, Lockstep {
     server.count(sender, push);
   }
 
-  /**
-   * Called after an event's pushes.
-   *
-   * @param overtook whether one of them has voided a rival's round
-   */
+  /** Called after an event's pushes, of which one may have overtaken a rival's round. */
   void afterPushes(boolean overtook, double at, Effects effects) {}
 
   /** Takes the mailbox's answer to a push, which it has applied or refused. */
@@ -86,10 +79,9 @@ abstract sealed class Pacing permits FreeRunning, Lockstep {
   /** Called when the mailbox has answered at the end of an event. */
   abstract void afterAnswers(double at, Effects effects);
 
-  /** Whether the worker, once answered, goes on whatever the mailbox does with the others. */
+  /** Whether the worker will get a next round, whatever the mailbox does with others' pushes. */
   abstract boolean goesOnAlone(KnownWorker worker, boolean justAnswered);
 
-  /** The answers to save, which wait until {@link #windowEnds}. */
   List<ServerState.HeldAnswer> heldAnswers() {
     return List.of();
   }
@@ -99,31 +91,30 @@ abstract sealed class Pacing permits FreeRunning, Lockstep {
     return Double.NaN;
   }
 
-  /** Whether a timer will let workers go on. */
+  /** Whether a timer will release held answers. */
   boolean answersLater() {
     return false;
   }
 
-  /** Goes on from a state that the server has just restored. */
   abstract void restore(ServerState saved);
 
-  /** What a simulation must save beyond that state; null for nothing. */
+  /** What a simulation must save beyond the {@link ServerState}; null for nothing. */
   abstract @Nullable ScheduleState schedule();
 
   void restore(ScheduleState saved) {}
 
-  /** A round with the phase that it answers, if it takes several exchanges. */
+  /** Adds the current phase to an assignment, if a round takes several exchanges. */
   Assignment inPhase(Assignment round) {
     return round;
   }
 
   /**
-   * Whether the worker must leave some steps to others. If its push was unusable, it would probably
-   * spoil the same steps again, or hold up the end of the run.
+   * Whether the worker must leave some steps to others. A worker whose push was unusable would
+   * probably spoil the same steps again, or hold up the end of the run.
    */
   abstract boolean standsBack(KnownWorker worker);
 
-  /** The unassigned batches that the worker may get, of which the last may be a part. */
+  /** The number of unassigned batches that the worker may get. The last may be incomplete. */
   final long leftFor(KnownWorker worker) {
     long left = Math.ceilDiv(budget.samplesFor(worker, standsBack(worker)), budget.batch);
     long least = worker.heldBack.needsAnotherRound() ? 1 : 0;
@@ -135,7 +126,7 @@ abstract sealed class Pacing permits FreeRunning, Lockstep {
     return leftFor(worker) > 0 && !slowWorkers.waits(worker, at);
   }
 
-  /** The steps of the wanted work that an eligible worker gets; 0 for no round. */
+  /** How many steps of the wanted work an eligible worker gets; 0 for no round. */
   int grant(KnownWorker worker, Work wanted, double at) {
     long batches = Math.min(leftFor(worker), budget.limitFor(worker));
     return (int) Math.min(wanted.steps(), batches / wanted.share());
@@ -159,12 +150,11 @@ abstract sealed class Pacing permits FreeRunning, Lockstep {
     return Double.NaN;
   }
 
-  /** The steps up to the next exchange, in a round of so many. */
+  /** How many of a round's steps come before its next exchange. */
   int untilExchange(int steps) {
     return steps;
   }
 
-  /** Called when a new incarnation has taken the worker's slot. */
   void onRestart(KnownWorker worker) {
     if (workers.mayWait) {
       slowWorkers.startsAnew(worker);

@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class ParameterServer implements Server {
-  /** If workers share their steps, the round numbers of successive servers are this far apart. */
+  /** The round numbers of successive servers are this far apart, so that they never collide. */
   private static final long ROUNDS_PER_SERVER = 1_000_000;
 
   final ServerPlan plan;
@@ -84,12 +84,7 @@ public final class ParameterServer implements Server {
     this(plan, parameters, outer, Mailbox.ON_ARRIVAL);
   }
 
-  /**
-   * An asynchronous server for these parameters.
-   *
-   * @param parameters x; the server owns them from now on
-   * @param outer for vectors of the same length and precision
-   */
+  /** An asynchronous server, which owns the parameters from now on. */
   public ParameterServer(
       ServerPlan plan, FlatVector parameters, OuterOptimizer outer, Mailbox mailbox) {
     this(
@@ -104,11 +99,7 @@ public final class ParameterServer implements Server {
     }
   }
 
-  /**
-   * An asynchronous server for any shared model.
-   *
-   * @param model the server owns it from now on
-   */
+  /** An asynchronous server for any shared model, which it owns from now on. */
   public ParameterServer(ServerPlan plan, SharedModel model) {
     this(plan, Mailbox.ON_ARRIVAL, Policies.asynchronous(plan), Averaging.UNIFORM, _ -> model);
     if (plan.compensation() != 0) {
@@ -129,7 +120,7 @@ public final class ParameterServer implements Server {
             new WholeModel(plan, scheduled, parameters, outer, terms.aggregation()).reservingSum());
   }
 
-  /** The same for any shared model, which takes the mean in its own way. */
+  /** A synchronous server for any shared model, which averages the pushes itself. */
   public static ParameterServer synchronous(ServerPlan plan, SharedModel model, RoundTerms terms) {
     return new ParameterServer(
         plan,
@@ -186,7 +177,7 @@ public final class ParameterServer implements Server {
     reviewHeldBack(event.at(), effects);
   }
 
-  /** Assigns the steps again that workers hold back and will not send. */
+  /** Returns to the budget the steps that workers hold back and will never send. */
   void reviewHeldBack(double at, Effects effects) {
     List<KnownWorker> stranded =
         atRest() ? budget.holders().stream().filter(this::willNotSend).toList() : List.of();
@@ -233,7 +224,7 @@ public final class ParameterServer implements Server {
     onRefused(e.header(), why, e.at(), effects);
   }
 
-  /** Hands all acceptable pushes to the mailbox, in order. */
+  /** Checks the pushes, and hands the acceptable ones to the mailbox in order. */
   private void onPushes(List<PseudoGradient> pushes, double at, Effects effects) {
     pacing.beforePushes(at);
     List<RefusedPush> refused = new ArrayList<>();
@@ -274,14 +265,14 @@ public final class ParameterServer implements Server {
     pacing.afterPushes(overtook, at, effects);
   }
 
-  /** The sender of a refused push still needs work, unless it does not belong to the run. */
+  /** The sender of a refused push still needs work, unless it is of another run or outdated. */
   private void onRefused(Header h, Outcome.Refused why, double at, Effects effects) {
     if (guard.checkOrigin(h) == null) {
       pacing.onRefused(h, why, at, effects);
     }
   }
 
-  /** Voids the round of the worker's rival, and says whether there was one. */
+  /** Voids the round of a worker that trains the same steps, and returns whether there was one. */
   private boolean overtakeRival(KnownWorker worker) {
     KnownWorker rival = worker.rival();
     if (rival != null) {
@@ -290,14 +281,14 @@ public final class ParameterServer implements Server {
     return rival != null;
   }
 
-  /** Takes one outer step with these pushes, and returns the weights that they had. */
+  /** Takes one outer step with these pushes, and returns their weights. */
   double[] aggregate(List<PseudoGradient> pushes, Effects effects) {
     double[] weights = model.step(pushes, roundWeights, scheduled, effects);
     version++;
     return weights;
   }
 
-  /** Records that a push is in the model's latest version, and discards it. */
+  /** Reports that a push is in the model's latest version, and releases its memory. */
   Outcome publish(PseudoGradient push, double weight, boolean merged, Effects effects) {
     Header h = push.header();
     long staleness = version - 1 - h.version();
@@ -307,7 +298,6 @@ public final class ParameterServer implements Server {
     return new Outcome.Applied(version, staleness, weight);
   }
 
-  /** Ends the sender's round with its push, whose steps count from now on. */
   void count(KnownWorker sender, PseudoGradient push) {
     tokens += budget.complete(sender, push);
   }
@@ -325,7 +315,6 @@ public final class ParameterServer implements Server {
     generation = newGeneration;
   }
 
-  /** Removes the workers that can no longer be reached. */
   private void removeUnreachable(View view, Effects effects) {
     for (KnownWorker w : workers.all()) {
       if (w.live() && !view.live().contains(w.id())) {
@@ -363,8 +352,8 @@ public final class ParameterServer implements Server {
       pacing.onRestart(worker);
     }
     if (guard.bindsRounds()) {
-      // A worker may still be training a former server's round. If a round of other steps had its
-      // number, the worker would push that work in its place.
+      // The worker may still be training a former server's round. If a new round had the same
+      // number, the old round's push would be accepted in its place.
       worker.skipRoundsTo((generation - 1) * ROUNDS_PER_SERVER);
     }
     worker.join();
@@ -399,7 +388,6 @@ public final class ParameterServer implements Server {
     answer(worker, answers, outcome, assignment, effects);
   }
 
-  /** Sends a worker the parameters and that round; null for none. */
   void answer(
       KnownWorker worker,
       long answers,
@@ -426,7 +414,6 @@ public final class ParameterServer implements Server {
     effects.send(worker.id(), new GlobalModel(header, parameters, answers, outcome, assignment));
   }
 
-  /** Ends the run if its budget is used up. */
   void finish(Effects effects) {
     if (!finished && budget.completed()) {
       finished = true;
@@ -547,7 +534,7 @@ public final class ParameterServer implements Server {
     pacing.restore(saved);
   }
 
-  /** Momentum returns within a few rounds, so only a simulation saves it. */
+  /** The momentum of long rounds rebuilds within a few rounds, so only a simulation saves it. */
   @Override
   public ServerState exactState() {
     ServerState state = state();
@@ -558,7 +545,7 @@ public final class ParameterServer implements Server {
     return state.with(vectors);
   }
 
-  /** What a simulation must save beyond the state, with that of the pacing. */
+  /** Adds the pacing's two values to the rest of what a simulation must save. */
   ScheduleState schedule(double longestRound, boolean watchesLateRounds) {
     return new ScheduleState(
         slowWorkers.reviewedAt(),
@@ -612,7 +599,7 @@ public final class ParameterServer implements Server {
     for (KnownWorker w : workers.all()) {
       LinkPlan link = workers.roster.link(w);
       if (w.live() && link != null) {
-        // A worker that follows has the others' plan, but its own link has room for float32.
+        // A worker that only follows the others' long rounds has a link that could carry float32.
         times.put(
             w.id(),
             w.link().follows()
@@ -623,7 +610,7 @@ public final class ParameterServer implements Server {
     return new ExchangeTimes(workers.roster.plan().fastestStep(), times);
   }
 
-  /** Learns the speeds of the sender's steps and link from a push. */
+  /** Measures the sender's speed and link by its push. */
   void measure(KnownWorker sender, PseudoGradient push, double at) {
     RoundReport report = push.report();
     sender.timings.pushed(report, sender.round().share(), at);
@@ -637,17 +624,16 @@ public final class ParameterServer implements Server {
     return plan;
   }
 
-  /** The local steps that are in the model. */
   public long stepsDone() {
     return coordinator.stepsDone();
   }
 
-  /** Hands out no further steps. A subserver gets its work from another server. */
+  /** Stops assigning steps. A subserver calls this when its own server has no work for it. */
   public void endWork() {
     coordinator.end();
   }
 
-  /** Hands out steps without a limit, also after {@link #endWork}. */
+  /** Assigns steps without a limit, also after {@link #endWork}. */
   public void resumeWork() {
     if (!coordinator.available()) {
       budget(Long.MAX_VALUE);
@@ -660,7 +646,6 @@ public final class ParameterServer implements Server {
     model.dropCopies();
   }
 
-  /** Offers the unassigned steps to the workers that wait. */
   public void wake(double at, Effects effects) {
     pacing.offerSteps(at, effects);
   }

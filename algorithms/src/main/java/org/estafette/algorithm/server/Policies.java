@@ -23,12 +23,13 @@ import org.estafette.algorithm.train.ScaledRate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The policies of a server, and the workers that they look at. They are chosen here, once, so that
- * the server does not ask what kind of run it serves.
+ * The policies of a server. They are chosen here, once, so that the server never asks what kind of
+ * run it serves.
  *
- * @param budget which samples a round gets
- * @param pacing when a worker gets a round, and how many of the last steps
- * @param weighting how much a push counts. The workers have the roster, which decides the rest
+ * @param workers also hold the roster, which chooses the length of each round
+ * @param budget decides which samples a round gets
+ * @param pacing decides when a worker gets a round, and how many of the last steps
+ * @param weighting decides how much a push counts
  */
 record Policies(
     KnownWorkers workers,
@@ -36,10 +37,11 @@ record Policies(
     Function<ParameterServer, Pacing> pacing,
     Weighting weighting) {
 
-  /** With weights by steps for rewards, short rounds expire if an exchange lasts so many steps. */
+  /**
+   * With rewards and weights by steps, short rounds expire if an exchange lasts this many steps.
+   */
   private static final double LONGEST_EXCHANGE_WITH_REWARDS = 8;
 
-  /** For a shared model that has its own outer optimizers. */
   static Policies asynchronous(ServerPlan plan) {
     return asynchronous(plan, null);
   }
@@ -48,7 +50,7 @@ record Policies(
     boolean sharesData = sharesSteps(plan) || plan.favoursTheFast();
     boolean waits = sharesData && !plan.localSteps().usesAll();
     Waiting rule = sharesSteps(plan) ? Waiting.ADDS_LITTLE : Waiting.STALE;
-    // A window that the user has sized keeps its own meaning.
+    // A grace window that the user has set in seconds or by a quorum is no round's deadline.
     boolean deadline = plan.grace().share() > 0 && plan.grace().quorum() == 0;
     Scheduler scheduler =
         plan.byAgreement()
@@ -87,7 +89,6 @@ record Policies(
         workers, budget, server -> new Lockstep(server, terms, phased), scheduler.weighting());
   }
 
-  /** For pushes of that length. */
   HonestPushes honestPushes(ServerPlan plan, long length) {
     GuardPlan.Rewards rewards = plan.guard().rewards();
     return rewards == null
@@ -96,8 +97,8 @@ record Policies(
   }
 
   /**
-   * The least rate by which the guard judges an encoded push, which also holds what earlier rounds
-   * have left out. Only weights by agreement have one.
+   * The least learning rate by which the guard judges an encoded push, since error feedback adds
+   * earlier rounds to it. Only runs with weights by agreement have such a floor.
    */
   static double leastEncodedRate(ServerPlan plan) {
     return plan.byAgreement() ? plan.stepScale().peakRate(plan.rate(), plan.budget()) / 10 : 0;
@@ -130,14 +131,15 @@ record Policies(
   }
 
   private static Scheduler planned(ServerPlan plan, @Nullable OuterOptimizer outer, Timing timing) {
-    // A step with rewards reports the tokens of its problems, but learns from their answers.
+    // With rewards, the reported tokens are the problems', not the answers' that a step learns
+    // from, so the scheduler gets no rate to relate to them.
     double peakRate =
         hasRewards(plan) ? Double.NaN : plan.stepScale().peakRate(plan.rate(), plan.budget());
-    // Longer steps that may also be stale leave no room for more than their mean.
+    // Steps at a scaled-up rate that may also be stale overshoot unless they are averaged.
     boolean averages = plan.rate() instanceof ScaledRate && timing != Timing.SYNCHRONOUS;
-    // The rate and the momentum of a rule are meant for the mean, and would overshoot with more.
+    // An outer rule's rate and momentum are tuned for the mean, and overshoot with more.
     averages |= outer != null && !RuleTraits.of(outer).plain();
-    // Fine-tunes, whose rate is scaled, and rewards lose by long rounds.
+    // Long rounds worsen training with rewards, and fine-tunes, which have a scaled rate.
     boolean longRounds =
         outer != null
             && RuleTraits.of(outer).plain()

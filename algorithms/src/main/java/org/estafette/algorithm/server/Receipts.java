@@ -13,7 +13,7 @@ final class Receipts {
   private int incarnation;
   private long lastSequence;
 
-  /** Names the last push that was applied; its sequence number is 0 before the first. */
+  /** The sequence number of the last applied push; 0 before the first. */
   private long applied;
 
   private int appliedIncarnation;
@@ -37,13 +37,11 @@ final class Receipts {
     return appliedIncarnation;
   }
 
-  /** Begins to count the messages of another incarnation. */
   void restart(int next) {
     incarnation = next;
     lastSequence = 0;
   }
 
-  /** Whether the message is later than all that were seen. */
   boolean isNew(Header message) {
     return message.sequence() > lastSequence;
   }
@@ -57,24 +55,22 @@ final class Receipts {
     appliedIncarnation = push.incarnation();
   }
 
-  /** Whether a push of the worker has been applied. */
   boolean hasContributed() {
     return applied != 0;
   }
 
-  /** Tells a worker that pulls which of its pushes are in the parameters. */
+  /** The outcome for a pull, which tells the worker its last push that is in the model. */
   Outcome.Welcome welcome() {
     return new Outcome.Welcome(appliedIncarnation, applied);
   }
 
   /**
-   * The outcome to send for a refused push. Workers take a duplicate as applied, so if the original
-   * was refused, the original refusal is repeated; and a copy that was refused for another reason,
-   * such as a full mailbox, is a duplicate if the original was applied. A push to a former server
-   * may be part of this server's initial state, so the worker gets a welcome that names its last
-   * applied push.
+   * The outcome to send for a refused push. Workers take "duplicate" to mean that the push was
+   * applied. So a copy of a refused push gets the original refusal, and a copy of an applied push
+   * is always a duplicate, even if a full mailbox refused it. A push to a former server may be in
+   * this server's initial state, so it gets a welcome that names the last applied push.
    *
-   * @param generation of this server
+   * @param generation this server's
    */
   Outcome outcomeOfRefusal(Header h, Outcome.Refused why, long generation) {
     if (h.generation() != generation) {

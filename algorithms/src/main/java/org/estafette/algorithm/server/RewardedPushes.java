@@ -14,13 +14,13 @@ import org.estafette.algorithm.train.StepScale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pushes of steps on sampled answers, which are mostly noise and often have no gradient.
+ * Judges the pushes of training with rewards, which are mostly noise and often have no gradient.
  *
  * <p>A round without a gradient counts as trained, but neither shortens a quarantine nor enters the
- * median for clipping. No worker is flagged for the length of its pushes. With an optimizer like
- * AdamW, the root mean square of a push of n steps may be 10·√n times the learning rate, plus what
- * error feedback has kept. Honest pushes stayed below 1.1·√n in simulations of stories260K on 2 to
- * 8 machines at 1 and 20 Mbit/s.
+ * median for clipping. No worker is marked as an outlier for the norm of its pushes. With an
+ * optimizer like AdamW, the root mean square of a push of n steps may be 10·√n times the learning
+ * rate, plus what error feedback has kept. Honest pushes stayed below 1.1·√n in simulations of
+ * stories260K on 2 to 8 machines at 1 and 20 Mbit/s.
  */
 final class RewardedPushes implements HonestPushes {
   private final GuardPlan.Rewards rewards;
@@ -73,7 +73,7 @@ final class RewardedPushes implements HonestPushes {
     return push.report().withoutGradient();
   }
 
-  /** Problems of a worker's own may be easier or harder, so it is compared with nobody. */
+  /** A worker's own problems may be easier or harder, so it is compared with no other worker. */
   private boolean sharesProblems(KnownWorker worker) {
     return compares && !workers.hasOwnData(worker);
   }
@@ -124,7 +124,7 @@ final class RewardedPushes implements HonestPushes {
   @Override
   public void forget(PeerId worker) {
     missing.forget(worker);
-    // In quarantine, only its pushes can show that it no longer opposes the others.
+    // A quarantined worker stays marked until its pushes no longer oppose the others'.
     KnownWorker known = workers.find(worker);
     if (known != null && !known.standing.quarantined()) {
       opposing.forget(worker.slot());

@@ -22,16 +22,16 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the work that the {@link Roster} chooses into orders: samples, shard, and position in the
- * learning-rate schedule. Every round begins here, and ends in the {@link StepBudget}.
+ * Turns the work that the {@link Roster} chooses into assignments: samples, shard, and position in
+ * the learning-rate schedule. Every round begins here, and ends in the {@link StepBudget}.
  */
 final class RoundScheduler {
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
-  /** Steps of a round from which its mean learning rate is estimated. */
+  /** A round's mean learning rate is estimated from at most this many of its steps. */
   private static final int RATE_SAMPLES = 8;
 
-  /** How a worker comes by a round. */
+  /** The kind of a round: common to many workers, a worker's own, overlapped, or repeated. */
   private enum Origin {
     COMMON,
     OWN,
@@ -81,7 +81,7 @@ final class RoundScheduler {
   @Nullable Assignment next(KnownWorker worker, double at) {
     TrainOrder overlapped = worker.overlapped();
     if (overlapped != null) {
-      // Its steps are already deducted from the budget and the shard.
+      // The overlapped round's steps are already deducted from the budget and the shard.
       return assign(
           worker, overlapped, Origin.PREFETCHED, "prefetched with the previous round", at);
     }
@@ -110,7 +110,7 @@ final class RoundScheduler {
     return worker.assignedSteps() * worker.round().share();
   }
 
-  /** Gives an idle worker the steps that another one is late with, or as many of its own shard. */
+  /** Has an idle worker repeat a late round, or take as many steps on a shard of its own. */
   Assignment repeat(KnownWorker worker, KnownWorker late, double at) {
     int shard = chooseShard(worker);
     long start = budget.startOfBackup(shard, late.round());
@@ -177,7 +177,7 @@ final class RoundScheduler {
     return new Assignment(worker.roundNumber(), order, reason, worker.overlapped(), format(worker));
   }
 
-  /** Whether the others may take all steps that are left while the worker is on that round. */
+  /** Whether the other workers may take all remaining steps while this one trains that round. */
   private boolean mayBeLast(KnownWorker worker, TrainOrder order, Origin origin) {
     if (worker.timings.codec.turn().isEmpty() || worker.overlapped() != null) {
       return false;
@@ -193,7 +193,7 @@ final class RoundScheduler {
     return budget.coordinator.unassigned() < ofAll;
   }
 
-  /** Adds the overlapped round, which follows the current one, if there are steps for it. */
+  /** Assigns the overlapped round, which follows the current one, if there are steps for it. */
   private void prefetch(KnownWorker worker, double at) {
     int shard = chooseShard(worker);
     if (!model.sameParameters(shard, worker.shard())) {
@@ -218,14 +218,12 @@ final class RoundScheduler {
     }
   }
 
-  /** See {@link ServerSchedule#roundToEnd}. */
   long roundToEnd(@Nullable KnownWorker worker) {
     return worker != null && active.count() > 1 && worker.roundNumber() <= worker.lastLoneRound
         ? worker.lastLoneRound
         : 0;
   }
 
-  /** See {@link ServerSchedule#standsFor}. */
   void standsFor(long parameters) {
     linkTerms = linkTerms.withParameters(parameters);
   }
@@ -275,7 +273,7 @@ final class RoundScheduler {
     };
   }
 
-  /** The roster's choice, if so many seconds are left of the common round. */
+  /** The roster's next round for the worker, when so many seconds of the common round are left. */
   private Offer offer(KnownWorker worker, int shard, double seconds, double at) {
     Offer offer = roster.next(worker, seconds, () -> situation(worker, shard));
     int most = offer.shared() ? Integer.MAX_VALUE : mostSteps(worker, at);
@@ -308,7 +306,7 @@ final class RoundScheduler {
         : format;
   }
 
-  /** Cuts a lone worker's round for the sake of checkpoints and newcomers. */
+  /** Limits a lone worker's round, because checkpoints and newcomers have to wait for its end. */
   private int mostSteps(KnownWorker worker, double at) {
     Timings timings = worker.timings;
     if (active.count() > 1 || !timings.speedKnown()) {
@@ -317,7 +315,7 @@ final class RoundScheduler {
     double longest = plan.localSteps().longestRoundAlone();
     for (KnownWorker other : scheduled.all()) {
       if (other.participation.aside() && other.training() && !other.timings.speedKnown()) {
-        // It may be fast, and only its first exchange slow.
+        // That newcomer may be fast, and only its first exchange slow.
         longest = Math.min(longest, at - other.round().assignedAt());
       }
     }
@@ -340,7 +338,7 @@ final class RoundScheduler {
     return sum / samples;
   }
 
-  /** About the learning rate that many steps ago; NaN if the size of steps need not follow it. */
+  /** The learning rate about that many steps ago; NaN if step sizes need not follow the rate. */
   double rateBefore(long steps) {
     int schedules =
         plan.schedule() == ServerPlan.ScheduleScope.SHARD ? plan.shardSizes().length : 1;
@@ -349,7 +347,6 @@ final class RoundScheduler {
         : Double.NaN;
   }
 
-  /** Records that the size of steps no longer follows the plan's learning rate. */
   void forgetRates() {
     knowsRate = false;
     scheduled.all().forEach(KnownWorker::forgetRate);

@@ -9,7 +9,7 @@ import org.estafette.algorithm.guard.Clipping;
 import org.estafette.algorithm.scheduler.Contribution;
 import org.estafette.algorithm.scheduler.Work;
 
-/** How the pushes of a synchronous round are weighted. */
+/** Weighs and clips the pushes of a synchronous round. */
 public final class RoundWeights {
   private final ServerPlan plan;
   private final WeighedWorkers scheduled;
@@ -27,7 +27,6 @@ public final class RoundWeights {
     this.trust = trust;
   }
 
-  /** The weights of pushes that are averaged together. */
   public double[] of(List<PseudoGradient> pushes) {
     return pushes.isEmpty()
         ? new double[0]
@@ -45,8 +44,8 @@ public final class RoundWeights {
   }
 
   /**
-   * For each push of the round, the factor that clips it; 1 if it is neither too large nor suspect.
-   * The limit of a push's norm is relative to the round's median.
+   * Each push's factor for clipping and suspicion, which is 1 for a normal push. The limit of a
+   * push's norm is relative to the median norm in the round.
    */
   public double[] clipping(List<PseudoGradient> pushes) {
     int n = pushes.size();
@@ -60,7 +59,7 @@ public final class RoundWeights {
       norms[j] =
           AdmissionGuard.wholeNorm(pushes.get(j), pushes.get(j).delta().values().squaredNorm());
     }
-    // Rounds without a gradient would make it 0, and so wipe out the others.
+    // Pushes without a gradient would make the median 0, and so clip all others to nothing.
     double[] sorted =
         IntStream.range(0, n)
             .filter(j -> norms[j] > 0 && !pushes.get(j).report().withoutGradient())

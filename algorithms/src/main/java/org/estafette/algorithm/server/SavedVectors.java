@@ -11,11 +11,6 @@ import org.estafette.memory.FlatVector;
 final class SavedVectors {
   private SavedVectors() {}
 
-  /**
-   * Compares the state with the vectors that a server has.
-   *
-   * @throws IllegalArgumentException if they differ
-   */
   static void check(ServerState saved, SequencedMap<String, FlatVector> present) {
     present.keySet().removeIf(ParameterSnapshots::isKept);
     if (saved.schema() != ServerState.SCHEMA) {

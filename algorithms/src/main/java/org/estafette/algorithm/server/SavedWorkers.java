@@ -27,7 +27,7 @@ final class SavedWorkers {
     this.workers = workers;
   }
 
-  /** What a server that takes over needs to know. */
+  /** The records from which another server can take over. */
   List<WorkerRecord> records() {
     return workers.all().stream()
         .map(this::recordOf)
@@ -57,7 +57,6 @@ final class SavedWorkers {
         w.heldBack.state());
   }
 
-  /** Replaces all workers by those of the state. */
   void restore(ServerState saved, int batch) {
     Map<Integer, OpenSteps> held = new HashMap<>();
     saved.open().forEach(open -> held.put(open.slot(), open));
@@ -109,7 +108,7 @@ final class SavedWorkers {
         null);
   }
 
-  /** What a simulation needs beyond the {@link #records}. */
+  /** What a simulation needs beyond the {@link #records} to go on bit for bit. */
   List<ScheduleState.Worker> details(CommonRound common) {
     return workers.all().stream().map(w -> detailsOf(w, common)).toList();
   }
@@ -148,7 +147,7 @@ final class SavedWorkers {
         common.exists() && !w.training() && w.active() ? round.steps() : null);
   }
 
-  /** Completes the workers that were just restored. */
+  /** Adds a simulation's details to the workers that were just restored. */
   void restoreDetails(List<ScheduleState.Worker> details) {
     for (ScheduleState.Worker d : details) {
       KnownWorker worker = inSlot(d.slot());

@@ -8,19 +8,15 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What decides who gets which samples and weights, beyond the {@link ServerState}. A server that
- * takes over voids all rounds and measures anew, but a simulation must go on bit for bit. One that
- * has overlapped rounds is never resumed.
+ * The scheduling state that a simulation saves beyond the {@link ServerState}, so that it goes on
+ * bit for bit. A real server that takes over voids all rounds and measures anew instead. A
+ * simulation with overlapped rounds is never resumed.
  *
  * @param reviewedAt when the slow workers were last reviewed
  * @param longestRound seconds of the longest round among the pushes that are held
  * @param watchesLateRounds whether the timer for late rounds is set
- * @param steps those that are handed out
- * @param workers one for each of the state's workers
  * @param weights null unless they are by agreement
- * @param plan of the rounds; null if none was saved
- * @param deadline of the common round; null if there is none
- * @param turn null if none was saved
+ * @param deadline the common round's; null if there is none
  */
 public record ScheduleState(
     double reviewedAt,
@@ -32,30 +28,30 @@ public record ScheduleState(
     @Nullable RoundPlan plan,
     @Nullable Double deadline,
     @Nullable Turn turn) {
-  /** Of the common round, and whether a worker has got it. */
+  /** The common round's turn among the fragments, and whether any worker has been given it. */
   public record Turn(long number, boolean taken) {}
 
-  /** That of the server; null if its policies keep nothing. */
+  /** The server's scheduling state; null if its policies keep none. */
   public static @Nullable ScheduleState of(Server server) {
     return ForwardingServer.innermost(server) instanceof ParameterServer s
         ? s.pacing.schedule()
         : null;
   }
 
-  /** Completes a server that has just restored the state with which this was saved. */
+  /** Call this right after the server has restored the {@link ServerState} of the same moment. */
   public void restore(Server server) {
     if (ForwardingServer.innermost(server) instanceof ParameterServer s) {
       s.restoreSchedule(this);
     }
   }
 
-  /** The accounts of the {@link StepBudget}, with repeated rounds. */
+  /** The accounts of the {@link StepBudget}, including repeated rounds. */
   public record Steps(List<Long> shardProgress, long fresh, List<OpenSteps> returned) {}
 
   /**
    * What {@link SavedWorkers} stores of a worker beyond its {@link WorkerRecord}.
    *
-   * @param latestSteps of a finished round, on which the weights of the others' pushes still depend
+   * @param latestSteps the steps of its finished round, on which the others' weights still depend
    */
   public record Worker(
       int slot,

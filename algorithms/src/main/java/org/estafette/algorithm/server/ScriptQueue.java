@@ -5,7 +5,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.LoopLedger;
 
-/** The outside of a server's {@link ScriptSteps}. Send {@code PeersChanged} after each change. */
+/** Gives drivers access to {@link ScriptSteps}. Send {@code PeersChanged} after each change. */
 public final class ScriptQueue implements LoopLedger {
   private final ScriptSteps steps;
 

@@ -5,15 +5,16 @@ import static org.estafette.algorithm.scheduler.Constants.RARER_ALONE;
 
 import org.estafette.algorithm.coordinator.RunCoordinator;
 
-/** The shared steps of users' scripts, which tell only as they go along how many there are. */
+/** The shared steps of users' scripts, whose number becomes known only loop by loop. */
 final class ScriptSteps extends SharedSteps {
   ScriptSteps(ServerPlan plan, RunCoordinator coordinator, KnownWorkers workers) {
     super(plan, coordinator, workers);
   }
 
   /**
-   * A worker has nobody to merge with while the others are too slow, and a script's exchanges are
-   * costly even on one machine. Others that are merely between two loops are back at once.
+   * Makes exchanges rarer while all other workers are set aside as slow: there is nobody to merge
+   * with, and a script's exchanges are costly even on one machine. Workers that are merely between
+   * two loops do not count as slow.
    */
   @Override
   double exchangeCost(double seconds) {
@@ -24,7 +25,9 @@ final class ScriptSteps extends SharedSteps {
     return alone ? Math.max(seconds, Math.min(RARER_ALONE * seconds, MOST_COST_ALONE)) : seconds;
   }
 
-  /** A script's step may do more than train, such as logging its samples or counting them. */
+  /**
+   * A script's step may have side effects, such as logging, so only overdue rounds are repeated.
+   */
   @Override
   boolean racesRounds() {
     return false;

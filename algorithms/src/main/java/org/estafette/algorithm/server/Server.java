@@ -34,19 +34,19 @@ public interface Server extends Participant {
   /** Whether rounds on these two shards get and train the same parameters. */
   boolean sameParameters(int shard, int other);
 
-  /** See {@link Members#admit}. */
+  /** Says whether a worker has its own data and can divide a batch; see {@link Members#admit}. */
   void admit(PeerId worker, boolean ownData, boolean divides);
 
   /** See {@link Members#extraSteps}. */
   void extraSteps(boolean extra);
 
-  /** Names a worker on the run's own machine, which is believed if only one other opposes it. */
+  /** Names a worker on the coordinator, which the guard believes if one other worker opposes it. */
   void startedByCoordinator(PeerId worker);
 
   /** Why the run goes on without that worker, and what would help; empty if it is of use. */
   String whyUnused(PeerId worker);
 
-  /** What its workers' exchanges take, as far as it measures that. */
+  /** The measured durations of the workers' exchanges. */
   ExchangeTimes exchangeTimes();
 
   /** Number of versions published so far. */
@@ -68,8 +68,8 @@ public interface Server extends Participant {
   ServerState exactState();
 
   /**
-   * Whether {@link #state} is complete at this moment. A synchronous coordinator that holds pushes
-   * of an open round is not at rest until the round ends.
+   * Whether {@link #state} is complete at this moment. A synchronous server that holds pushes of an
+   * open round is not at rest until the round ends.
    */
   boolean atRest();
 

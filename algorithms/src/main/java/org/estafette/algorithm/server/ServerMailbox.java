@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the {@link Mailbox} of a {@link ParameterServer}, and keeps the pushes that wait in it.
  *
- * <p>The steps of a waiting push stay with its sender, as if that were still training, so that the
- * budget and checkpoints need not know of the mailbox. Only {@link Lockstep} counts them at once.
+ * <p>The steps of a waiting push stay with its sender, as if the sender were still training, so
+ * that the budget and checkpoints need not know of the mailbox. Only {@link Lockstep} counts them
+ * at once.
  */
 final class ServerMailbox {
   static final String TIMER = "mailbox";
@@ -36,15 +37,17 @@ final class ServerMailbox {
 
   private final Map<KnownWorker, Push> waiting = new LinkedHashMap<>();
 
-  /** Applied by the mailbox, and put off so that all pushes of an event take one pass. */
+  /**
+   * Pushes that the mailbox has applied. They enter the model together, in one pass over memory.
+   */
   private final List<Push> due = new ArrayList<>();
 
   private final List<Push> unanswered = new ArrayList<>();
 
-  /** Answered or refused by the mailbox in this event, in that order. */
+  /** Pushes that the mailbox has answered or refused in this event, in that order. */
   private final List<Push> released = new ArrayList<>();
 
-  /** NaN if the timer is not set. */
+  /** When the mailbox wants to be woken; NaN if the timer is not set. */
   private double deadline = Double.NaN;
 
   /** The deadline that the timer has reached in this event; otherwise −∞. */
@@ -116,7 +119,7 @@ final class ServerMailbox {
     return server.version + due.size();
   }
 
-  /** Whether the worker waits for the mailbox. */
+  /** Whether the mailbox has yet to apply or to answer a push of the worker. */
   boolean keeps(KnownWorker worker) {
     return waiting.containsKey(worker)
         || unanswered.stream().anyMatch(push -> push.worker == worker);
@@ -126,7 +129,7 @@ final class ServerMailbox {
     return !waiting.isEmpty() || !unanswered.isEmpty();
   }
 
-  /** Whether steps count that are not in the model yet. */
+  /** Whether the steps of a waiting push have been counted although they are not in the model. */
   boolean keepsCountedPushes() {
     return waiting.values().stream().anyMatch(push -> push.counted);
   }
@@ -144,11 +147,7 @@ final class ServerMailbox {
     }
   }
 
-  /**
-   * Carries out what the mailbox has decided.
-   *
-   * @return whether a worker may go on
-   */
+  /** Carries out the mailbox's decisions, and returns whether it has answered any worker. */
   boolean commit(double at, Effects effects) {
     applyDue(effects);
     List<Push> pushes = List.copyOf(released);
@@ -171,11 +170,7 @@ final class ServerMailbox {
     }
   }
 
-  /**
-   * Lets the mailbox act on the event that has just been handled.
-   *
-   * @return whether a worker may go on
-   */
+  /** Lets the mailbox act after an event, and returns whether it has answered any worker. */
   boolean wake(double at, Effects effects) {
     if (keepsAny()) {
       Call run = new Call(at, effects);
@@ -205,11 +200,7 @@ final class ServerMailbox {
     return released.stream().anyMatch(push -> push.worker == worker);
   }
 
-  /**
-   * Drops what waits for a worker that has left or has asked for work anew.
-   *
-   * @return whether an answer was among it
-   */
+  /** Drops the push of a worker that has left or pulled; returns whether an answer was due. */
   boolean forget(KnownWorker worker, Effects effects) {
     withdraw(worker, effects);
     return unanswered.removeIf(push -> push.worker == worker);
@@ -243,7 +234,6 @@ final class ServerMailbox {
         j -> publishAlone(pushes.get(j), weights[j], pushes.size() > 1, effects));
   }
 
-  /** Publishes a push that has made a version of its own. */
   private void publishAlone(Push push, double weight, boolean merged, Effects effects) {
     server.version++;
     publish(push, weight, merged, effects);
@@ -264,7 +254,7 @@ final class ServerMailbox {
     }
   }
 
-  /** Fails on every route, so that a mistake does not wait for a slow link to show. */
+  /** This fails even where the values are at hand, or the mistake would show only on slow links. */
   private void needValues() {
     if (!mailbox.readsValues()) {
       throw misuse(
@@ -277,7 +267,6 @@ final class ServerMailbox {
     return new IllegalStateException("the mailbox " + mailbox.getClass().getName() + " " + what);
   }
 
-  /** Discards all pushes. */
   void clear() {
     waiting.values().forEach(push -> push.message.discard());
     due.forEach(push -> push.message.discard());
@@ -402,7 +391,7 @@ final class ServerMailbox {
       int n = pushes.size();
       double[] weights = server.aggregate(pushes.stream().map(p -> p.message).toList(), effects);
       for (int j = 0; j < n; j++) {
-        // The pushes have waited until now, so that they are released if the step fails.
+        // The pushes stay in the mailbox until now, so that they are released if the step fails.
         unanswered.add(take(pushes.get(j)));
         publish(pushes.get(j), weights[j], n > 1, effects);
       }

@@ -53,13 +53,12 @@ public record ServerPlan(
     BatchSize batch) {
 
   /**
-   * The weight at which all pushes of a round together move the model as far as the fastest worker
-   * alone would, with each local step counting equally: the fastest worker's share of the total
-   * speed.
+   * Stands for the fastest worker's share of the total speed. With that weight, each local step
+   * counts equally, and all pushes of a round move the model as far as the fastest worker alone.
    */
   public static final double BY_SPEED = Double.NaN;
 
-  /** Stands for weights that add up a few simultaneous steps, and average many. */
+  /** Stands for weights that sum a few simultaneous steps, and average many. */
   public static final double BY_STEPS = Double.POSITIVE_INFINITY;
 
   /**
@@ -75,7 +74,7 @@ public record ServerPlan(
     RUN
   }
 
-  /** With the standard guard, and without overlap. */
+  /** A plan with the standard guard and without overlap. */
   public ServerPlan(
       long run,
       double weight,
@@ -107,27 +106,22 @@ public record ServerPlan(
         BatchSize.INDIVISIBLE);
   }
 
-  /** This plan with another guard. */
   public ServerPlan with(GuardPlan other) {
     return with(shards, other, overlapAbove, rate, stepScale);
   }
 
-  /** This plan with another choice of shards. */
   public ServerPlan withShards(ShardChoice other) {
     return with(other, guard, overlapAbove, rate, stepScale);
   }
 
-  /** This plan for workers with that learning rate. */
   public ServerPlan with(LearningRate other) {
     return with(other, stepScale);
   }
 
-  /** This plan for workers with that learning rate, whose steps depend on it like that. */
   public ServerPlan with(LearningRate other, StepScale scale) {
     return with(shards, guard, overlapAbove, other, scale);
   }
 
-  /** This plan with all rounds overlapped, or none. */
   public ServerPlan withOverlap(boolean given) {
     return withOverlap(given ? 0 : Double.POSITIVE_INFINITY);
   }
@@ -137,12 +131,11 @@ public record ServerPlan(
     return with(shards, guard, share, rate, stepScale);
   }
 
-  /** Whether each worker stays on data that the others do not see. */
   boolean ownShards() {
     return shards instanceof ShardChoice.Own && shardSizes.length > 1;
   }
 
-  /** Whether the run has the planned roster and its weights, and not the fixed formulas. */
+  /** Whether the scheduler plans rounds and weights from measurements, not by fixed formulas. */
   boolean byAgreement() {
     return weight == BY_AGREEMENT;
   }
@@ -152,7 +145,6 @@ public record ServerPlan(
     return byAgreement() || (Double.isNaN(weight) && rate instanceof ScaledRate && !ownShards());
   }
 
-  /** Whether rounds may be overlapped. */
   public boolean overlaps() {
     return Double.isFinite(overlapAbove);
   }
@@ -178,7 +170,6 @@ public record ServerPlan(
         batch);
   }
 
-  /** Checks the numbers. */
   public ServerPlan {
     shardSizes = shardSizes.clone();
     if (shardSizes.length == 0) {

@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.estafette.algorithm.PeerId;
 
 /**
- * What a driver tells a server's scheduler besides the messages, and asks of it. A user's own
- * server has no scheduler, and nothing happens then.
+ * Gives drivers access to a server's scheduler. A user's own server has no scheduler, and then the
+ * calls have no effect.
  */
 public final class ServerSchedule {
   private ServerSchedule() {}
@@ -21,8 +21,8 @@ public final class ServerSchedule {
   }
 
   /**
-   * Keeps a synchronous server from beginning a round while further workers are awaited, or lets
-   * it; other servers have no common start. Send {@code PeersChanged} after letting it.
+   * Holds or releases the next round of a synchronous server, while further workers are awaited.
+   * Other servers have no common start. Send {@code PeersChanged} after releasing it.
    */
   public static void holdStart(Server server, boolean hold) {
     lockstep(server).ifPresent(rounds -> rounds.holdStart(hold));
@@ -30,13 +30,15 @@ public final class ServerSchedule {
 
   /**
    * Has a synchronous server split the last steps so that no worker trains a round alone while
-   * others are live, as a server requires that may see only sums.
+   * others are live. Secure aggregation needs this, because a sum of one push would reveal it.
    */
   public static void requireSeveralWorkers(Server server) {
     lockstep(server).orElseThrow().splitEvenly();
   }
 
-  /** Says what the processors of a worker and of the server take for an exchange. */
+  /**
+   * Tells the scheduler the processor time that an exchange takes on worker and server together.
+   */
   public static void computes(Server server, PeerId worker, double seconds) {
     inner(server)
         .map(own -> own.workers.find(worker))
@@ -51,27 +53,25 @@ public final class ServerSchedule {
         .orElse(false);
   }
 
-  /** The fragments that take turns if the run takes long rounds; otherwise 1. */
+  /** The number of fragments that travel in turn in long rounds; 1 without long rounds. */
   public static int fragments(Server server) {
     return inner(server).map(own -> own.workers.roster.plan().fragments()).orElse(1);
   }
 
-  /** Has a simulated server plan for the copies of a model with so many parameters. */
+  /** Has a simulated server plan as if its model had this many parameters. */
   public static void standsFor(Server server, long parameters) {
     inner(server).ifPresent(own -> own.scheduler.standsFor(parameters));
   }
 
   /**
-   * The last of a worker's rounds that should end after their present step, because they were
+   * The number of the worker's last round that should end after its current step, because it was
    * planned for a lone worker and another has joined; 0 for none.
    */
   public static long roundToEnd(Server server, PeerId worker) {
     return inner(server).map(own -> own.scheduler.roundToEnd(own.workers.find(worker))).orElse(0L);
   }
 
-  /**
-   * A number that changes in each event in which the server ends a common round or a grace window.
-   */
+  /** A counter that changes whenever the server ends a common round or a grace window. */
   public static long roundsBegun(Server server) {
     return inner(server).map(own -> own.common.begun()).orElse(0L);
   }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param model null unless the shared model keeps its state in another form than {@code vectors}.
  *     That of {@link Server#state} changes with the server, unless the caller {@linkplain
  *     ModelState#hold holds} it
- * @param samples in the applied pushes, if steps on parts of batches keep {@code localSteps} and
- *     {@code tokens} from telling their number; otherwise 0
+ * @param samples the samples in the applied pushes, if partial batches keep that number from
+ *     following from {@code localSteps} and {@code tokens}; otherwise 0
  */
 @API(status = API.Status.STABLE)
 public record ServerState(
@@ -56,24 +56,16 @@ public record ServerState(
     List<OpenSteps> open,
     @Nullable ModelState model,
     long samples) {
-  /** Copies the open steps. */
   public ServerState {
     open = List.copyOf(open);
   }
 
-  /** The current format. */
   public static final int SCHEMA = 1;
 
   /** Name of the parameters among the vectors. */
   public static final String PARAMETERS = "parameters";
 
-  /**
-   * An answer held until the grace window ends.
-   *
-   * @param slot the worker
-   * @param answers sequence number of its push
-   * @param outcome what became of it
-   */
+  /** The answer to push number {@code answers} of a worker, held until the grace window ends. */
   public record HeldAnswer(int slot, long answers, Outcome outcome) {}
 
   /** This state with copied vectors, which stay valid while the server continues. */
@@ -81,7 +73,7 @@ public record ServerState(
     return copy(finished, shardProgress.clone(), workers, copies, open, model, samples);
   }
 
-  /** This state with its {@link #model} as it is now, which the caller closes if there is one. */
+  /** This state with a snapshot of its {@link #model}, if any, which the caller must close. */
   public ServerState holdingModel() {
     return model == null ? this : withModel(model.hold(true));
   }
@@ -91,7 +83,6 @@ public record ServerState(
     return copy(finished, shardProgress, workers, vectors, open, other, samples);
   }
 
-  /** This state, marked as finished or not. */
   public ServerState finished(boolean ended) {
     return copy(ended, shardProgress.clone(), workers, vectors, open, model, samples);
   }
@@ -110,8 +101,8 @@ public record ServerState(
   }
 
   /**
-   * This state for data whose samples have been numbered anew, and of which that many first ones
-   * count as done. Rounds in progress are dropped.
+   * This state for data whose samples were renumbered so that the first {@code done} are the
+   * trained ones. Rounds in progress are dropped.
    */
   public ServerState renumbered(long done) {
     return copy(finished, shardProgress, gone(), vectors, List.of(), model, done);

@@ -1,4 +1,4 @@
 package org.estafette.algorithm.server;
 
-/** A worker that is the server of other workers, so that it has to know who is alive. */
+/** A worker that is also the server of other workers, and so must be told which are alive. */
 public interface ServingWorker extends ServerWorker {}

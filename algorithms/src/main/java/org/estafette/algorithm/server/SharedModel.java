@@ -13,23 +13,21 @@ import org.estafette.memory.ReadableVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a push changes: the model that a server's workers share, with its outer optimizer. The
- * server decides which pushes count and who trains how many steps; this decides which parameters a
- * worker gets, and what its push does to them. Used by the server's thread.
+ * The model that a server's workers share, with its outer optimizer. The server decides which
+ * pushes count and who trains how many steps. The model decides which parameters a worker gets, and
+ * what a push does to them. Only the server's thread uses it.
  */
 public interface SharedModel extends AutoCloseable {
   /** Parameters of a push's length, by which the server judges pushes. */
   FlatVector parameters();
 
-  /** The length and the precision of the {@link #parameters}, which costs no work on them. */
+  /** The length and precision of the {@link #parameters}, without applying pending changes. */
   default ReadableVector shape() {
     return parameters();
   }
 
-  /** See {@link Server#shareParameters}. */
   void shareParameters();
 
-  /** See {@link Server#lend}. */
   default @Nullable Lease lend(FlatVector vector) {
     return null;
   }
@@ -40,7 +38,7 @@ public interface SharedModel extends AutoCloseable {
   /** Whether a push may cover only some of the parameters. */
   boolean takesParts();
 
-  /** Null unless it takes pushes of which the server gets only an outline. */
+  /** Null unless the model accepts pushes whose values travel in the direct exchange. */
   default @Nullable OutlinedPushes outlined() {
     return null;
   }
@@ -48,7 +46,6 @@ public interface SharedModel extends AutoCloseable {
   /** Whether a push can only be applied if the server knows its round, and so its shard. */
   boolean needsRound();
 
-  /** See {@link Server#sameParameters}. */
   boolean sameParameters(int shard, int other);
 
   /**
@@ -62,10 +59,9 @@ public interface SharedModel extends AutoCloseable {
   /** The parameters with which a worker trains that shard; the caller owns the lease. */
   Lease read(PeerId worker, int shard, long version, Effects effects);
 
-  /** Drops what is kept for a worker that has left. */
   default void forget(PeerId worker) {}
 
-  /** Drops the copies that {@link #read} shares, which the same version no longer describes. */
+  /** Drops the copies that {@link #read} shares, after a change that made no new version. */
   default void dropCopies() {}
 
   /**
@@ -78,8 +74,8 @@ public interface SharedModel extends AutoCloseable {
   /**
    * Applies asynchronous pushes in order.
    *
-   * @param weights one for each push, or more; changed to those that the pushes really had
-   * @param applied is given the index of each push once that is in the model, and discards it
+   * @param weights at least one for each push; overwritten with the weights that were used
+   * @param applied receives the index of each push once it is in the model, and discards the push
    */
   void apply(
       List<PseudoGradient> pushes,
@@ -92,13 +88,11 @@ public interface SharedModel extends AutoCloseable {
   double[] step(
       List<PseudoGradient> pushes, RoundWeights weights, Workers workers, Effects effects);
 
-  /** See {@link Server#counter}. */
   long counter(long version);
 
   /** A new map for {@link ServerState#vectors}; the vectors are not copied. */
   SequencedMap<String, FlatVector> vectors();
 
-  /** See {@link ServerState#model}. */
   default @Nullable ModelState state() {
     return null;
   }

@@ -48,8 +48,8 @@ sealed class SharedSteps extends StepBudget permits ScriptSteps {
   }
 
   /**
-   * Whether only parts of batches are left, and nobody who could train on them. A worker that is
-   * set aside does not count, since synchronous rounds never use its steps.
+   * Whether only partial batches are left, and no worker could train on them. A worker that is set
+   * aside does not count, since synchronous rounds never use its steps.
    */
   private boolean needsWholeBatch() {
     return coordinator.available()
@@ -58,8 +58,8 @@ sealed class SharedSteps extends StepBudget permits ScriptSteps {
   }
 
   /**
-   * The worker's part, by speed, of all that is not in the model yet. Such runs often have few
-   * rounds, and a longer one would hold up the end.
+   * Limits a round to the worker's share, by speed, of the remaining steps. A short run has few
+   * rounds, and a longer one would hold up its end.
    */
   @Override
   long limitFor(KnownWorker worker) {
@@ -108,7 +108,7 @@ sealed class SharedSteps extends StepBudget permits ScriptSteps {
     return OpenSamples.of(ledger.state().returned(), batch);
   }
 
-  /** The places of the workers stand among the returned steps, with their slots. */
+  /** Each worker's place in the data is stored as a returned step that carries its slot. */
   @Override
   ScheduleState.Steps exactState() {
     List<OpenSteps> all = new ArrayList<>(returned());

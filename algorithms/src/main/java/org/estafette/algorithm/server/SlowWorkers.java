@@ -11,19 +11,18 @@ import org.estafette.algorithm.scheduler.RoundPlan;
 import org.estafette.algorithm.scheduler.Wait;
 
 /**
- * Sets aside the workers that the {@link Roster} has wait. They take a step now and then that shows
- * whether they have become faster, and the others train as if they were not there.
+ * Sets aside the workers that the {@link Roster} finds too slow. The others train as if these were
+ * not there. An occasional trial round shows whether such a worker has become faster.
  */
 final class SlowWorkers {
-  /** What the reviews have found of one worker. */
   static final class Rating {
-    /** Whether it was set aside when it got its latest round. */
+    /** Whether the worker's latest round was a trial, assigned while it was set aside. */
     boolean tried;
 
-    /** Whether it has been out of use for more than a moment. */
+    /** Whether the worker has been out of use for long enough to tell the user. */
     boolean unused;
 
-    /** The latest decision that it waits. */
+    /** The roster's latest decision to set the worker aside, with its reason. */
     Wait wait = Wait.since(0);
   }
 
@@ -38,7 +37,6 @@ final class SlowWorkers {
     this.roster = workers.roster;
   }
 
-  /** Has the roster plan anew. */
   void replan(double now) {
     roster.replan(workers.all(), budget.coordinator.total(), now);
   }
@@ -65,7 +63,10 @@ final class SlowWorkers {
     return worker.training() ? now - worker.round().assignedAt() : worker.timings.roundSeconds(1);
   }
 
-  /** Whether the worker gets no round now. One slow round may be a cold start or a pause. */
+  /**
+   * Whether a slow worker must wait for its next trial. The first trial comes at once, because one
+   * slow round may be a cold start or a pause.
+   */
   boolean waits(KnownWorker worker, double now) {
     if (worker.participation.aside() && !worker.rating.wait.tries()) {
       return true;
@@ -97,7 +98,9 @@ final class SlowWorkers {
     return worker.mayWait() && roster.link(worker) == null;
   }
 
-  /** The seconds after a round's first push for which a worker with such a link is awaited. */
+  /**
+   * How many seconds after a round's first push the server waits for workers on unmeasured links.
+   */
   double patience(KnownWorker first) {
     long batches = budget.coordinator.total() / Math.max(1, workers.active.count());
     return Math.max(
@@ -111,8 +114,8 @@ final class SlowWorkers {
   }
 
   /**
-   * Lets a new incarnation, which may be another machine, begin like any new worker if its slot was
-   * slow. It might otherwise never get the round that shows its own speed.
+   * Forgets the measurements of a slow slot when a new incarnation takes it. That may be a faster
+   * machine, which might otherwise never get a round to show its speed.
    */
   void startsAnew(KnownWorker worker) {
     double step = worker.timings.roundSeconds(1);
@@ -122,7 +125,6 @@ final class SlowWorkers {
     worker.rating.tried = false;
   }
 
-  /** See {@link Server#whyUnused}. */
   String whyUnused(KnownWorker worker) {
     if (!worker.rating.unused || !worker.live()) {
       return "";

@@ -43,7 +43,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   }
 
   /**
-   * The most samples of the unassigned ones that the worker can get.
+   * How many of the unassigned samples the worker can get.
    *
    * @param standsBack whether it must leave some to trusted workers
    */
@@ -55,9 +55,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   /** About where a new round on that shard begins, in whole steps. */
   abstract long nextStep(int shard);
 
-  /**
-   * Assigns the samples for that work, or for less, of which {@link #samplesFor} has found some.
-   */
+  /** Assigns samples for at most that work. {@link #samplesFor} must have found some. */
   abstract Samples take(KnownWorker worker, int shard, Work work, boolean standsBack);
 
   /** Where a round on that shard begins if it repeats a late one. */
@@ -66,24 +64,21 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   /** Where a round begins if it is sent again. */
   abstract long startOfResent(Round round);
 
-  /** See {@link ServerState#open}. */
   abstract List<OpenSteps> openSteps();
 
-  /** The part of the budget that is done or held, from 0 to 1. */
+  /** The share of the budget that is done or assigned, from 0 to 1. */
   final double assignedShare() {
     return Math.min(1.0, (double) coordinator.assignedSamples() / coordinator.totalSamples());
   }
 
-  /**
-   * Whether the budget is all assigned or {@linkplain #keptForOthers kept}, and was not cut short.
-   */
+  /** Whether all steps are assigned or {@linkplain #keptForOthers kept}, unless the run was cut. */
   final boolean nearsItsEnd() {
     return !coordinator.isCutShort() && coordinator.unassigned() <= keptForOthers(null);
   }
 
   /**
-   * The last batches that are kept for workers other than this one, because those need one more
-   * round to send the steps that they hold back.
+   * The number of last batches that are reserved for other workers, each of which needs one more
+   * round to send the steps that it holds back.
    */
   final long keptForOthers(@Nullable KnownWorker worker) {
     return holders.stream()
@@ -103,9 +98,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return coordinator.finished() && holders().isEmpty();
   }
 
-  /**
-   * Whether a round may be repeated before it is overdue, only because another worker is quicker.
-   */
+  /** Whether a quicker worker may repeat a round that is not overdue yet. */
   boolean racesRounds() {
     return true;
   }
@@ -115,7 +108,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return seconds;
   }
 
-  /** The steps that are done or held on each shard; only to be read. */
+  /** The steps that are done or assigned on each shard. Callers must not change the array. */
   final long[] shardProgress() {
     return shardProgress;
   }
@@ -126,16 +119,14 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
         && (workers.divides(worker) || samplesOf(round).areWholeBatches(batch));
   }
 
-  /**
-   * A round as its worker is told of it. Extra steps have their own place in that worker's data.
-   */
+  /** Points a round of extra steps, which the budget does not count, into the worker's own data. */
   final Assignment forWorker(KnownWorker worker, Assignment round) {
     return workers.members.takesExtraSteps(worker.id())
         ? round.from(coordinator.nextExtraStep(worker.id()))
         : round;
   }
 
-  /** Holds the samples of a new round with that work, or with less if no more are left. */
+  /** Reserves the samples of a new round with that work, or with less if no more are left. */
   final Samples reserve(KnownWorker worker, int shard, Work work, boolean standsBack) {
     Samples taken = take(worker, shard, work, standsBack);
     shardProgress[shard] += taken.steps();
@@ -149,8 +140,8 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
   }
 
   /**
-   * Ends the worker's round with an accepted push. Any steps that it lacks go back, and so do all
-   * if it has trained on its own data in their place.
+   * Ends the worker's round with an accepted push. Steps that the push lacks return to the budget,
+   * and all of them do if the worker took extra steps on its own data instead.
    *
    * @return the tokens that count towards the run's length
    */
@@ -224,7 +215,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return lost;
   }
 
-  /** Takes the samples of a round back while its worker trains on. */
+  /** Returns a round's samples to the budget, although its worker is still training on them. */
   final void voidRound(KnownWorker worker, Voided why) {
     // A round on probation is voided as it is sent, before its worker could spoil it.
     release(worker, why != Voided.ON_PROBATION && worker.standing.suspect());
@@ -235,7 +226,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     }
   }
 
-  /** Takes back all samples that the worker holds. Those that a rival has too stay with it. */
+  /** Takes back the worker's samples, except those that a rival is also training on. */
   private void release(KnownWorker worker, boolean spoiled) {
     shardProgress[worker.shard()] -= worker.assignedSteps();
     if (worker.rival() == null) {
@@ -277,7 +268,6 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     return progress;
   }
 
-  /** Goes on from a saved state, whose workers have been restored. */
   final void restore(ServerState saved) {
     long[] progress = saved.shardProgress();
     if (progress.length != shardProgress.length) {
@@ -311,7 +301,7 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
     workers.all().forEach(worker -> coordinator.hold(held(worker)));
   }
 
-  /** The accounts as they are. Unlike {@link #progressToSave}, this takes no round back. */
+  /** The exact accounts, which unlike {@link #progressToSave} include repeated rounds. */
   ScheduleState.Steps exactState() {
     return new ScheduleState.Steps(Arrays.stream(shardProgress).boxed().toList(), 0, List.of());
   }

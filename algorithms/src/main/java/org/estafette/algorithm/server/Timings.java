@@ -14,12 +14,14 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stopwatch of one worker's rounds. It hands its readings to the roster, and forecasts from
- * them when the worker's push arrives. All times are in seconds.
+ * Times one worker's rounds, reports the times to the roster, and predicts when the worker's push
+ * arrives. All times are in seconds.
  */
 final class Timings {
 
-  /** A push is half of an exchange through the server, and decides the length of a direct one. */
+  /**
+   * The push's share of an exchange: between a half through the server, and all of a direct one.
+   */
   private static final double SHARE_OF_PUSH = 0.75;
 
   final StepTimes steps = new StepTimes();
@@ -32,7 +34,7 @@ final class Timings {
   private double sentBefore;
   private double pushedAt;
 
-  /** How long the latest push had been here when it was answered. */
+  /** How long the server kept the latest push before it answered. */
   private double held;
 
   private boolean predictable;
@@ -45,7 +47,7 @@ final class Timings {
     this.codec = new WorkerCodec(link);
   }
 
-  /** Records a pull. The speed that it claims counts only until one is known. */
+  /** Records a pull. The speed that the pull claims counts only until one is known. */
   void pulled(Pull pull) {
     if (!speedKnown() && pull.secondsPerStep() > 0) {
       changeStep(pull.secondsPerStep());
@@ -67,7 +69,7 @@ final class Timings {
     held = at - pushedAt;
   }
 
-  /** Records a sound push, whose steps had that share of a batch. */
+  /** Records a valid push, each of whose steps had that share of a batch. */
   void pushed(RoundReport report, double share, double at) {
     pushedAt = at;
     double before = speed();
@@ -80,7 +82,7 @@ final class Timings {
 
   /** The time of an overlapped exchange; NaN if it is not known. */
   private double hiddenExchange(RoundReport report) {
-    // A guest may say anything, so the server's clock limits it.
+    // A guest may report any time, so the server's own clock limits it.
     return report.headStart() > 0
         ? Math.min(report.headStart(), pushedAt - sentBefore) - held
         : Double.NaN;
@@ -125,27 +127,25 @@ final class Timings {
     return !Double.isNaN(steps.step());
   }
 
-  /** The time of a step; NaN if it is unknown, as are all speeds and forecasts then. */
+  /** The time of a step; NaN if it is unknown, in which case all speeds and forecasts are NaN. */
   double secondsPerStep() {
     return steps.step();
   }
 
-  /** Steps per second. */
   double speed() {
     return 1 / steps.step();
   }
 
-  /** See {@link LinkTimes#overhead}. */
   double overhead() {
     return link.times.overhead();
   }
 
-  /** What an exchange adds to a round that does not hide it. */
+  /** The time that an exchange adds to a round without overlap. */
   double exchange() {
     return link.times.latest();
   }
 
-  /** The extra seconds of a push of every parameter, for a worker that otherwise sends parts. */
+  /** The extra time of a push of all parameters, for a worker that otherwise sends fragments. */
   double forWholePush() {
     LinkPlan plan = link.plan();
     Level level =
@@ -162,12 +162,13 @@ final class Timings {
     return pushedAt;
   }
 
-  /** The time from sending a round to its push, until the next round is sent. */
+  /**
+   * The time from the assignment of the latest round to its push. Valid until the next assignment.
+   */
   double cycle() {
     return pushedAt - sentAt;
   }
 
-  /** See {@link KnownWorker#predictable}. */
   boolean predictable() {
     return predictable;
   }
@@ -185,7 +186,7 @@ final class Timings {
     return sentAt + round.steps() * steps.step(round.share()) + overhead();
   }
 
-  /** The time from the assignment of so many steps to their push, with a wait for the exchange. */
+  /** The time from the assignment of so many whole steps to their push, without overlap. */
   double roundSeconds(int count) {
     return roundSeconds(Work.whole(count), false);
   }

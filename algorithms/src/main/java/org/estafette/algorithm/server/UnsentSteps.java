@@ -18,20 +18,22 @@ import org.jspecify.annotations.Nullable;
  * <p>What rounding leaves over in a parameter that was sent does not count as held back.
  */
 public final class UnsentSteps {
-  /** After so many losses in a row, only whole pushes can show that the worker gets anywhere. */
+  /**
+   * After this many withdrawals in a row, the worker must push all parameters, to make progress.
+   */
   private static final int LOSSES_UNTIL_WHOLE = 2;
 
   /** The steps of an accepted push. */
   public record Round(long sequence, int shard, Samples samples, long tokens) {}
 
   /**
-   * What a checkpoint keeps.
+   * The state in a checkpoint.
    *
-   * @param carried for each part of the model, the latest push that has carried it
+   * @param carried for each part of the model, the sequence number of the last push that carried it
    */
   public record State(List<Round> rounds, List<Long> carried, int parts, boolean mayBeLast) {}
 
-  /** An accepted push, until it and all earlier ones have arrived or been given back. */
+  /** An accepted push, tracked until it and all earlier ones have arrived or been missed. */
   private static final class Transit {
     final long sequence;
     final @Nullable PushPart part;
@@ -55,10 +57,14 @@ public final class UnsentSteps {
   private long[] carried = {0};
   private long latest;
 
-  /** The pushes up to this one were encoded before the worker took back a slice that was missed. */
+  /**
+   * Pushes up to this number were encoded before the worker learned of a lost slice, so lack it.
+   */
   private long incompleteUntil;
 
-  /** The parts in which the worker sends the model unless it is asked for all. */
+  /**
+   * The number of parts in which the worker sends the model, unless it is asked for all at once.
+   */
   private int parts = 1;
 
   private boolean restInTrainer;
@@ -69,23 +75,20 @@ public final class UnsentSteps {
 
   UnsentSteps() {}
 
-  /**
-   * Records an accepted push.
-   *
-   * @param travels whether its values are still on their way between the workers
-   */
+  /** Records an accepted push, whose values may still travel in a direct exchange. */
   void accepted(Round round, @Nullable PushPart part, boolean travels) {
     rounds.add(round);
     latest = round.sequence();
     parts = part != null ? part.count() : wantsWhole ? parts : 1;
     restInTrainer = part != null && part.restInTrainer();
-    // A worker that disregards the wish could otherwise keep the run from ending.
+    // A push that was asked to be whole counts as whole, or a worker could keep the run from
+    // ending.
     transits.add(
         new Transit(latest, wantsWhole ? null : part, travels ? Fate.TRAVELS : Fate.ARRIVED));
     advance();
   }
 
-  /** A push that was on its way has reached the model in every slice, or has not. */
+  /** Records the end of a push's direct exchange, and whether all its slices reached the model. */
   void arrived(long sequence, boolean complete) {
     transits.stream()
         .filter(push -> push.sequence == sequence)
@@ -96,7 +99,7 @@ public final class UnsentSteps {
     advance();
   }
 
-  /** The worker is told of its missed slices, and adds them to its next push. */
+  /** Records that the worker is told of its lost slices, which it adds to its next push. */
   void told() {
     incompleteUntil = Math.min(incompleteUntil, latest);
   }
@@ -114,7 +117,9 @@ public final class UnsentSteps {
     }
   }
 
-  /** The numbers of parts that one worker uses divide each other, as halves and quarters do. */
+  /**
+   * Records which parts a push has carried. A worker's part counts divide each other, as 2 and 4.
+   */
   private void carry(@Nullable PushPart part, long sequence) {
     if (part == null) {
       carried = new long[] {sequence};
@@ -130,17 +135,17 @@ public final class UnsentSteps {
     }
   }
 
-  /** The rounds that are held back now will not arrive. */
+  /** Records that the rounds which are held back now will never arrive. */
   void lose() {
     lost |= !isEmpty();
   }
 
-  /** The worker abandons an overlapped round, and with it what its trainer has kept. */
+  /** Abandoning an overlapped round also drops any unsent parts that the trainer holds. */
   void overlapAbandoned() {
     lost |= restInTrainer && !isEmpty();
   }
 
-  /** Says whether the worker's next round may be its last, so that its push must be whole. */
+  /** Begins a round. If it may be the worker's last, its push must carry all parameters. */
   void begins(boolean last) {
     mayBeLast = last;
     wantsWhole = mayBeLast || losses >= LOSSES_UNTIL_WHOLE;
@@ -163,7 +168,6 @@ public final class UnsentSteps {
     return parts;
   }
 
-  /** The number of steps that are held back. */
   int steps() {
     return rounds.stream().mapToInt(round -> round.samples().steps()).sum();
   }
@@ -180,7 +184,7 @@ public final class UnsentSteps {
     return !transits.isEmpty();
   }
 
-  /** Gives up on all rounds, and returns them. */
+  /** Gives up all held-back rounds, and returns them. */
   List<Round> withdraw() {
     List<Round> all = List.copyOf(rounds);
     rounds.clear();
@@ -192,14 +196,12 @@ public final class UnsentSteps {
     return all;
   }
 
-  /** Begins to count the pushes of another incarnation. */
   void restart() {
     withdraw();
     losses = 0;
     begins(false);
   }
 
-  /** Null if there is nothing to keep. */
   @Nullable State state() {
     return isEmpty() && parts == 1 && !mayBeLast
         ? null

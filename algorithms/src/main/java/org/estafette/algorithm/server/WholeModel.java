@@ -46,15 +46,14 @@ final class WholeModel implements SharedModel {
   private final CoverageParts parts;
   final FragmentMomentum momentum = new FragmentMomentum();
 
-  /** Weights by agreement are a mean already, so they make up for a rule that divides again. */
+  /** Weights by agreement already average, so they are multiplied by what the rule divides by. */
   private final int divisor;
 
-  /** A round's mean, or a push with the factors of its parts; null until one is needed. */
+  /** Scratch space for a round's mean or a push that is scaled by parts; null until needed. */
   private @Nullable FlatVector sum;
 
   private @Nullable OutlinedPushes outlined;
 
-  /** A model whose rounds are combined by that aggregation. */
   WholeModel(
       ServerPlan plan,
       WeighedWorkers scheduled,
@@ -77,7 +76,7 @@ final class WholeModel implements SharedModel {
             plan.compensation() != 0);
   }
 
-  /** Allocates the sum of a round now, so that memory that is missing is missed at the start. */
+  /** Allocates the sum of a round now, so that a lack of memory shows at the start of the run. */
   WholeModel reservingSum() {
     sum();
     return this;
@@ -157,7 +156,7 @@ final class WholeModel implements SharedModel {
     snapshots.dropNewest();
   }
 
-  /** The parameters, to be changed without a push. */
+  /** The parameters, for a change that makes no new version. */
   FlatVector toChange(Effects effects) {
     dropCopies();
     return parameters.forWriting(effects);
@@ -232,7 +231,7 @@ final class WholeModel implements SharedModel {
     }
   }
 
-  /** Adds the pushes in order, and those in a row that are packed in one pass. */
+  /** Sums the weighted pushes in order. Consecutive packed pushes take one pass over memory. */
   private static void weightedSum(
       Float32Vector into, List<PseudoGradient> pushes, double[] weights) {
     into.fill(0);
@@ -258,10 +257,9 @@ final class WholeModel implements SharedModel {
   }
 
   /**
-   * Applies a push in a run whose workers cover different parameters. Where fewer of them cover a
-   * parameter, a push weighs more, so that the gain is the same everywhere. What only other live
-   * workers cover takes the step with a push of 0: momentum and buffer must keep their rhythm
-   * there.
+   * Applies a push in a run whose workers cover different parameters. Where fewer workers cover a
+   * parameter, a push weighs more, so that all parameters move equally far. Parameters that only
+   * other live workers cover take a step with a zero push, to keep the momentum's period in step.
    */
   private void applyToParts(PseudoGradient push, double weight, Effects effects) {
     Coverage own = push.report().coverage();

@@ -15,17 +15,16 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server knows of one worker's codec: how many bits each exchange had, without which its
- * time says nothing about the {@link Link}, and whose turn it is among the fragments.
+ * What a server knows of one worker's codec: the bits per parameter of each exchange, which turn
+ * its time into the bandwidth of the {@link Link}, and the turn that selects its next fragment.
  */
 public final class WorkerCodec {
 
-  /** Those with which a server that encodes sends all that a worker has missed. */
+  /** The bits per parameter in which a worker gets all changes that it has missed while waiting. */
   private static final int BITS_OF_LONG_GAP = 4;
 
   private static final int NEVER_JUMPED = CYCLES_BETWEEN_JUMPS * Level.MOST_FRAGMENTS;
 
-  /** What a simulation saves. */
   public record State(
       boolean adapts,
       boolean chooses,
@@ -41,21 +40,20 @@ public final class WorkerCodec {
 
   private final Link link;
 
-  /** Whether the worker sends the bits that it is asked for, once it compresses at all. */
+  /** Whether the worker's codec can send the number of bits that the server asks for. */
   private boolean adapts;
 
-  /** Whether its latest push was encoded. */
   private boolean compresses;
 
-  /** Of the latest push, and of its answer; NaN after a pull. */
+  /** The bits per parameter of the latest push, and below of its answer; NaN if unknown. */
   private double pushBits = Double.NaN;
 
   private double answerBits = Double.NaN;
 
-  /** Of the answer that ends a wait. */
+  /** The bits per parameter of the answer that ends a wait. */
   private double wholeBits = Float.SIZE;
 
-  /** Whether it has been answered without a round since its latest push. */
+  /** Whether the worker has been answered without a round since its latest push. */
   private boolean waited;
 
   private long turn;
@@ -78,7 +76,7 @@ public final class WorkerCodec {
     wholeBits = initial != null && initial.ofSeed() ? BITS_OF_LONG_GAP : Float.SIZE;
   }
 
-  /** The worker has got no round, so its next one comes with all that it has missed. */
+  /** Records an answer without a round. The next answer must bring all changes since. */
   void waits() {
     if (!waited && !Double.isNaN(pushBits)) {
       waited = true;
@@ -87,35 +85,35 @@ public final class WorkerCodec {
   }
 
   /**
-   * Takes in a push.
+   * Records a push.
    *
-   * @param seconds in which the latest answer and one push have travelled; NaN if unknown
+   * @param seconds the time in which the latest answer and this push have travelled; NaN if unknown
    */
   void pushed(Lease push, double seconds) {
     link.direct(false);
     Level level = AutoProvider.levelOf(push);
     compresses = EncodedVector.encoding(push) != null;
-    // A codec that never changes needs no true size.
+    // The true size matters only for a codec that adapts its bits.
     double bits = adapts && level != null ? level.perParameter() : Float.SIZE;
     if (link.adapts() != bits < Float.SIZE) {
       link.restart(bits < Float.SIZE);
     }
     if (waited && compresses) {
-      // Only such trials can show that the link of a worker that waits has become faster.
+      // A waiting worker's link is measured only by trials, whose answer is larger than the push.
       double sent = Objects.requireNonNullElse(level, Level.QUARTER_BIT).perParameter();
       link.record(new Transfer(bits, seconds * 2 * sent / (sent + wholeBits)));
     } else if (bits == answerBits) {
       link.record(new Transfer(bits, seconds));
     }
     waited = false;
-    // An answer is encoded as its push was, but the first after float32 is whole.
+    // An answer is encoded like its push, but the first after a float32 push is float32 too.
     answerBits = pushBits == Float.SIZE ? Float.SIZE : bits;
     pushBits = bits;
   }
 
   /**
-   * Takes in an exchange among the workers. It is the same for all, so that they choose the same
-   * bits. The worker's next push to the server alone follows an answer that did not take its link.
+   * Records a direct exchange. All members get the same measurement, so that they choose the same
+   * bits. The answer did not cross this worker's link, so the next push alone cannot measure it.
    */
   void exchanged(@Nullable Transfer common) {
     link.direct(true);
@@ -126,9 +124,10 @@ public final class WorkerCodec {
   }
 
   /**
-   * Records that the worker begins a round.
+   * Advances the turn for a new round. A worker adopts the common turn only rarely, because each
+   * jump delays some of its fragments.
    *
-   * @param common the turn of the round that it shares with others; empty for one of its own
+   * @param common the turn of the common round; empty for a round of the worker's own
    */
   void begins(OptionalLong common) {
     turn++;
@@ -143,12 +142,12 @@ public final class WorkerCodec {
     }
   }
 
-  /** That of the current round; empty unless the worker compresses, or is asked to. */
+  /** The turn of the current round; empty unless the worker compresses, or is asked to. */
   OptionalLong turn() {
     return compresses || link.follows() ? OptionalLong.of(turn) : OptionalLong.empty();
   }
 
-  /** The planned exchange, with its true bits as far as they are known. */
+  /** The planned exchange. Its bits are NaN for a codec that compresses without adapting. */
   Transfer exchange(LinkPlan plan) {
     return new Transfer(
         compresses && !link.adapts() ? Double.NaN : plan.level().perParameter(), plan.seconds());

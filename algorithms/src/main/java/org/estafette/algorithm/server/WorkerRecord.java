@@ -3,20 +3,14 @@ package org.estafette.algorithm.server;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server records about a worker.
+ * What a checkpoint records about a worker.
  *
- * @param slot its slot
- * @param incarnation its latest incarnation
  * @param lastSequence sequence number of the last message accepted from it
  * @param round number of rounds assigned to it
  * @param secondsPerStep measured; NaN if unknown
- * @param overhead seconds between the end of a round's steps and the push's arrival, as last
- *     measured
- * @param live whether it can be reached
+ * @param overhead seconds between the end of a round's steps and the push's arrival
  * @param waiting whether it waits for work
  * @param busySteps steps of its current round; 0 if it has none
- * @param busyShard shard of that round
- * @param assignedAt when that round was assigned
  * @param appliedIncarnation its incarnation when it sent the last push that was applied; 0 for none
  * @param applied that push's sequence number
  * @param begins whether its round began with whole parameters, while later answers are encoded

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * State of a {@link ServerWorker}.
  *
- * @param slot its slot
- * @param incarnation its incarnation
  * @param epoch the server's epoch as it knows it
  * @param version version of its parameters
  * @param sequence messages sent
@@ -33,13 +31,12 @@ public record WorkerState(
     @Nullable Assignment current,
     List<FlatVector> vectors,
     SequencedMap<String, FlatVector> codec) {
-  /** Copies the collections. */
   public WorkerState {
     vectors = List.copyOf(vectors);
     codec = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(codec));
   }
 
-  /** This state with these vectors. */
+  /** This state with other {@link #vectors}. */
   public WorkerState with(FlatVector... own) {
     return new WorkerState(
         slot, incarnation, epoch, version, sequence, waiting, current, List.of(own), codec);

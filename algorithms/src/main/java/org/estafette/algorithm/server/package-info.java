@@ -2,8 +2,8 @@
  * A global model and its workers: the parameter server, which runs a mailbox, and its worker
  * (asynchronous Local-SGD, arXiv 2401.09135; DiLoCo, arXiv 2311.08105).
  *
- * <p>{@code parameters} lies below this package, and {@code encoding} and {@code partial} wrap its
- * servers and workers.
+ * <p>{@code parameters} lies below this package, {@code encoding} wraps its servers and workers,
+ * and {@code direct} lets the workers sum their pushes among themselves.
  *
  * <p>Allowed here: the participant contract, outer optimizers, pace. Not allowed: drivers, models,
  * data, clocks.
@@ -38,15 +38,16 @@
  *
  * <p>The server assigns two rounds at a time ({@code Assignment.overlapped}), because steps, shard,
  * position and schedule depend on the other workers. The next round's steps are taken from the
- * budget and the shard when it is assigned, so no sample counts twice. No round is overlapped when
- * the remaining budget is less than a round for every worker, or for a worker in quarantine. Unless
- * an answer assigns exactly the round in progress, the worker drops that round at the next step:
+ * budget and the shard when it is assigned, so no sample counts twice. No round is overlapped for a
+ * worker in quarantine, or when the remaining budget has less than one round for each worker.
+ * Unless an answer assigns exactly the round in progress, the worker drops that round at the next
+ * step:
  *
  * <ul>
- *   <li>An answer or push was lost: it asks again while it keeps training; "the same round again"
- *       counts as the lost answer.
+ *   <li>An answer or push was lost: the worker asks again while it keeps training; "the same round
+ *       again" counts as the lost answer.
  *   <li>A push was refused: neither round's number is assigned again.
- *   <li>NaN in its own training: it stops and reports {@code diverged}.
+ *   <li>NaN in its own training: the worker stops and reports {@code diverged}.
  *   <li>A node that is asked to stop submits a round that has its parameters; otherwise it drops it
  *       and waits for the answer to its push. If it holds steps back, it first makes one whole
  *       push.

@@ -20,40 +20,40 @@ import org.estafette.algorithm.server.direct.DirectMessage.Source;
 import org.estafette.algorithm.server.direct.DirectMessage.Term;
 import org.jspecify.annotations.Nullable;
 
-/** The workers that exchange directly, the owners among them, and what each has to be told. */
+/**
+ * Tracks the members of the direct exchange and the owners of slices, and sends them their orders.
+ */
 final class DirectGroup {
 
-  /** Every member has a stream to each owner, and more owners would spare their lines little. */
+  /**
+   * Every member needs a connection to each owner, and further owners would save little bandwidth.
+   */
   private static final int MOST_OWNERS = 32;
 
-  /** The answers before which a worker that has left the group still gets its orders. */
+  /** Orders may be lost, so a former member gets them again before this many answers. */
   private static final int REPETITIONS = 2;
 
   /** A push with less than this share of its worker's usual weight has been discounted as stale. */
   private static final double DISCOUNTED = 0.5;
 
-  /**
-   * The least share of the usual weight that is left after a push, so that it can follow a growing
-   * crowd.
-   */
+  /** The usual weight falls to no less than this share per push, which tracks a growing group. */
   private static final double FADING_WEIGHT = 0.9;
 
-  /** A worker that is a member, or has been. */
   private static final class Known {
     final Deque<Receipt> receipts = new ArrayDeque<>();
     int incarnation;
 
-    /** Whether it has pushed since it last fetched parameters as a newcomer. */
+    /** Whether the worker has pushed since it fetched the parameters as a newcomer. */
     boolean caughtUp;
 
     boolean hasOwned;
 
-    /** The last exchange whose sums it gets, unless it pushes before. */
+    /** The last exchange whose sums the worker is sent, unless it is heard from again. */
     long getsUntil;
 
     int untold;
 
-    /** The usual weight of its pushes, without the discount of stale ones. */
+    /** The usual weight of the worker's pushes, without any discount for staleness. */
     double weight;
   }
 
@@ -80,14 +80,13 @@ final class DirectGroup {
   }
 
   /**
-   * Those who get the sums of that exchange. A line that cannot keep up with them must not be
-   * flooded.
+   * The members that get an exchange's sums. Silent ones are left out, lest their links be flooded.
    */
   List<PeerId> receivers(long exchange) {
     return members.stream().filter(member -> exchange <= get(member).getsUntil).toList();
   }
 
-  /** The partition of that number, unless it is older than the one before the present. */
+  /** The current or the previous partition, if it has that number; otherwise null. */
   @Nullable Partition numbered(long number) {
     return Stream.of(partition, former)
         .filter(one -> one.number() == number && !one.owners().isEmpty())
@@ -95,7 +94,7 @@ final class DirectGroup {
         .orElse(null);
   }
 
-  /** Records a message of a worker that can take part. */
+  /** Records a pull or push of a worker that is able to take part. */
   void heard(Header from, boolean isPush, long exchanges) {
     Known worker = known.get(from.sender());
     if (worker == null || worker.incarnation < from.incarnation()) {
@@ -113,8 +112,8 @@ final class DirectGroup {
   }
 
   /**
-   * Records that a worker is sent much at once. Its next push will be late, and so would its sums,
-   * so a newcomer becomes no owner before that push. {@link DirectPlan} judges former owners.
+   * Records that a worker downloads the parameters. Its next push and its sums would be late, so a
+   * newcomer owns no slice before that push. {@link DirectPlan} judges former owners.
    */
   void fetches(PeerId worker, long exchanges) {
     if (known.containsKey(worker)) {
@@ -123,7 +122,6 @@ final class DirectGroup {
     }
   }
 
-  /** Forgets all but these. */
   void retain(Set<PeerId> live) {
     known.keySet().stream().filter(worker -> !live.contains(worker)).toList().forEach(this::forget);
   }
@@ -134,12 +132,12 @@ final class DirectGroup {
   }
 
   /**
-   * Makes these the members, if they are enough, and tells those for whom that changes anything. A
-   * newcomer owns nothing until it has caught up, so that nobody waits while it fetches the model.
+   * Makes these workers the members, if they are enough, and sends orders to those whose role
+   * changes. A newcomer owns no slice until it has pushed, so that nobody waits for its download.
    */
   void regroup(List<PeerId> able, double now, Header from, Effects effects) {
     boolean begun = able.stream().anyMatch(worker -> get(worker).caughtUp);
-    // One that is late for a run's first round is awaited as any owner is.
+    // A member that is late for the run's first round keeps its slice, and is awaited.
     List<PeerId> owners =
         able.size() < 2 || !plan.isDirect()
             ? List.of()
@@ -152,7 +150,7 @@ final class DirectGroup {
                 .limit(MOST_OWNERS)
                 .toList();
     owners.forEach(owner -> get(owner).hasOwned = true);
-    // The server owns a slice too, which spares the members a part of both phases.
+    // The server owns a slice too, which shortens both phases for the members.
     if (!owners.isEmpty() && plan.mayOwn(PeerId.SERVER, now)) {
       owners = Stream.concat(Stream.of(PeerId.SERVER), owners.stream()).toList();
     }
@@ -185,14 +183,14 @@ final class DirectGroup {
     }
   }
 
-  /** Keeps a receipt for the next orders, unless the sender of that push is gone. */
+  /** Queues a push's receipt for its sender's next orders, unless the sender is gone. */
   void add(Term term, int slices, BitSet lost) {
     Source push = term.source();
     Known worker = known.get(push.sender());
     if (worker == null || worker.incarnation != push.incarnation()) {
       return;
     }
-    // What is taken back gets the weight of a later push, and so would escape a discount.
+    // A resent slice gets the weight of a later push, so it would escape a staleness discount.
     double share = Math.abs(term.factor()) / worker.weight;
     worker.receipts.add(new Receipt(push.number(), slices, lost, share < DISCOUNTED ? share : 1));
     if (worker.receipts.size() > DirectRounds.KEPT_RECEIPTS) {

@@ -8,34 +8,33 @@ import org.estafette.algorithm.PeerId;
 sealed interface DirectMessage {
 
   /**
-   * From the server to a worker, and repeated before each answer, since one may be lost.
-   *
-   * @param receipts for its latest pushes
+   * Tells a worker the partition and the receipts of its latest pushes. The server repeats the
+   * orders before each answer, since they may be lost.
    */
   record Orders(Partition partition, List<Receipt> receipts) implements DirectMessage {}
 
   /**
-   * Who sums which slice.
+   * Assigns the slices: owner i sums slice i.
    *
-   * @param owners none if the worker is to push to the server alone
+   * @param owners empty if the worker is to push to the server alone
    */
   record Partition(long number, List<PeerId> owners) {
     static final Partition NONE = new Partition(0, List.of());
   }
 
   /**
-   * What has become of an accepted push.
+   * Tells a worker what has become of an accepted push.
    *
-   * @param lost those of so many slices that are not in the model, and that its worker takes back
-   * @param share of them that it takes back, which is below 1 if the push was discounted as stale
+   * @param lost the slices that are not in the model, and that the worker adds to its next push
+   * @param share the factor on those slices, which is below 1 if the push was discounted as stale
    */
   record Receipt(long sequence, int slices, BitSet lost, double share) {}
 
   /**
-   * Comes with the bytes of a slice for its owner.
+   * Carries one slice of a push to its owner, in the reduce-scatter.
    *
    * @param of the sequence number of a worker's push, or the number of the exchange if the server
-   *     sends it
+   *     sends the slice
    */
   record Slice(long of) implements DirectMessage {}
 
@@ -45,13 +44,13 @@ sealed interface DirectMessage {
   /** A push, and the factor with which it is added to the model. */
   record Term(Source source, double factor) {}
 
-  /** Which slice of which exchange. */
+  /** Identifies one slice of one exchange. */
   record Place(long exchange, int slice) {}
 
   /**
-   * Asks an owner for its sum.
+   * Asks an owner to sum its slice of the terms, and to send the sum to the receivers.
    *
-   * @param patience the seconds for which it waits for the slices of the terms
+   * @param patience the seconds for which the owner waits for the slices
    */
   record Call(
       Place place,
@@ -64,18 +63,18 @@ sealed interface DirectMessage {
       implements DirectMessage {}
 
   /**
-   * Comes with the bytes of a sum.
+   * Carries the sum of a slice from its owner, in the all-gather.
    *
-   * @param missing the terms that it lacks
-   * @param waited the seconds from the call until it was sent
+   * @param missing the indices of the terms whose slices did not arrive in time
+   * @param waited the seconds from the call until the sum was sent
    * @param ofServer the seconds from the call until the server's slice had arrived
    */
   record Sum(Place place, BitSet missing, double waited, double ofServer)
       implements DirectMessage {}
 
   /**
-   * Asks the server for sums that have not come from their owners. The server sends it back if it
-   * no longer has them all.
+   * Asks the server for sums that have not come from their owners. The server returns this message
+   * if it no longer has them all.
    */
   record Want(List<Place> places) implements DirectMessage {}
 }

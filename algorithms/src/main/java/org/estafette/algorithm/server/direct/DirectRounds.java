@@ -54,37 +54,29 @@ import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's side of the direct exchange. It collects the pushes that the server has accepted,
- * has their owners sum them, and decides which sums count. One exchange runs at a time.
+ * The server's side of the direct exchange. It collects the accepted pushes, has the owners of the
+ * slices sum them, and decides which sums count. One exchange runs at a time.
  */
 public final class DirectRounds {
 
-  /**
-   * The most exchanges whose sums it can still name or send again, if they take less than 8 bits
-   * together.
-   */
+  /** The most exchanges whose sums the server keeps, within about one byte per parameter in all. */
   static final int KEPT_EXCHANGES = 16;
 
-  /** The pushes of a worker that can await their receipt. */
+  /** The most pushes of one worker that can await their receipts. */
   static final int KEPT_RECEIPTS = 8;
 
-  /**
-   * The exchanges for which a push waits for the turn of its fragment, or a silent member gets
-   * sums.
-   */
+  /** The most exchanges that a push waits for its fragment's turn, or a silent member gets sums. */
   static final int MOST_WAIT = 4;
 
-  /** A group of up to so many members has few stragglers in a round. */
+  /** Up to this many members, even a round of a few stragglers gets an exchange of its own. */
   private static final int SMALL_GROUP = 16;
 
-  /** A sum is at most so many times as long as all that went into the latest exchanges. */
+  /** A sum is refused if its norm exceeds the norms of recent inputs together by this factor. */
   private static final double LONGEST_SUM = 4;
 
   private static final String TIMER = "sums";
 
-  /**
-   * How a worker has cut its latest push; the partition is null if that went to the server alone.
-   */
+  /** The format and partition of a push. The partition is null if it went to the server alone. */
   private record Cut(Format format, @Nullable Partition partition) {}
 
   /** A push that the server has accepted, and that no exchange has carried yet. */
@@ -106,7 +98,7 @@ public final class DirectRounds {
   private Header self;
   private @Nullable Exchange running;
 
-  /** Those of the pushes that the running exchange carries. */
+  /** The outer steps of the pushes that the running exchange carries. */
   private List<RuleOnSums.Step> steps = List.of();
 
   private long exchanges;
@@ -121,9 +113,6 @@ public final class DirectRounds {
   /** Whether the server has yet to act on pushes that have arrived or been given back. */
   private boolean settled;
 
-  /**
-   * @param seed the run's
-   */
   public DirectRounds(long run, Layout layout, long seed, Server server, DirectPlan plan) {
     this.plan = plan;
     this.heldBack = new HeldBack(server);
@@ -136,12 +125,11 @@ public final class DirectRounds {
     this.self = new Header(run, PeerId.SERVER, 0, 0, 0, 0, 0);
   }
 
-  /** The server begins a generation. */
   public void started(long generation) {
     self = new Header(self.run(), PeerId.SERVER, 0, 0, generation, 0, 0);
   }
 
-  /** Takes in a pull, and says whether its worker can take part. */
+  /** Records a pull, and returns whether its worker is able to take part. */
   public boolean pulled(Pull pull) {
     boolean offers = pull.offer() != null && pull.offer().direct();
     if (offers) {
@@ -151,20 +139,16 @@ public final class DirectRounds {
     return offers;
   }
 
-  /** Whether the worker has said that it can take part. */
   public boolean hasOffered(PeerId worker) {
     return group.isLive(worker);
   }
 
-  /** Only these workers are left. */
   public void retain(Set<PeerId> live) {
     group.retain(live);
     cuts.keySet().retainAll(live);
   }
 
-  /**
-   * Takes over a push, and returns it as the server can check it; null if its outline is damaged.
-   */
+  /** Takes over a push, and returns it in a form to check; null if its outline is damaged. */
   public @Nullable PseudoGradient pushed(PseudoGradient push) {
     Header from = push.header();
     if (group.isLive(from.sender())) {
@@ -223,12 +207,12 @@ public final class DirectRounds {
     return group.isLive(worker) && slow && plan.admits(worker, now);
   }
 
-  /** Whether this is the better way for such workers. */
+  /** Whether the direct exchange is currently preferred to the route through the server. */
   public boolean isChosen() {
     return plan.isDirect();
   }
 
-  /** Takes in what the exchanges of those take who go through the server. */
+  /** Gives the plan the exchange times through the server, to compare the two routes. */
   public void review(Supplier<Map<PeerId, Transfer>> times, double now) {
     if (!plan.isDirect() || plan.awaitsProof()) {
       Map<PeerId, Transfer> all = new TreeMap<>(times.get());
@@ -239,8 +223,7 @@ public final class DirectRounds {
   }
 
   /**
-   * Takes in the pushes that the server has applied, and makes a group of these workers, who have
-   * the same parameters.
+   * Collects the newly applied pushes, and regroups these workers, which share their parameters.
    */
   public void regroup(List<PeerId> able, double now, Effects effects) {
     outlined.takeApplied().forEach(this::accept);
@@ -296,8 +279,7 @@ public final class DirectRounds {
   }
 
   /**
-   * Whether no exchange has begun since the member's push before its latest, as when it keeps
-   * missing the rounds.
+   * Whether the member has pushed twice since an exchange last began, as if it misses all rounds.
    */
   public boolean isStalledFor(PeerId member) {
     return !isRunning()
@@ -309,8 +291,8 @@ public final class DirectRounds {
   }
 
   /**
-   * Whether a round of so many workers gets an exchange of its own. On a fast line, a large crowd's
-   * stragglers would otherwise have so many that the others count as silent within one step.
+   * Whether a round of this many workers gets an exchange of its own. On fast links, a large
+   * group's stragglers would otherwise cause so many exchanges that the others count as silent.
    */
   public boolean isWorthAnExchange(int workers) {
     int members = group.members().size();
@@ -323,9 +305,9 @@ public final class DirectRounds {
   }
 
   /**
-   * Begins an exchange, in the form in which most of these workers have pushed.
+   * Begins an exchange in the format and partition in which most waiting workers have pushed.
    *
-   * @param waiting at least one, and only those that it {@link #canAnswer}
+   * @param waiting at least one worker, and only those for which {@link #canAnswer} holds
    * @param known the parameters that the members have
    */
   public void begin(
@@ -353,7 +335,7 @@ public final class DirectRounds {
     return accepted.stream().map(push -> push.term().source().sender()).distinct().toList();
   }
 
-  /** Begins an exchange in the form of the earliest push that is {@link #leftOver}. */
+  /** Begins an exchange in the format and partition of the earliest push that is left over. */
   public void beginForLeftOver(
       Float32Vector parameters, Float32Vector known, double now, Effects effects) {
     begin(accepted.getFirst().cut(), leftOver(), parameters, known, now, effects);
@@ -386,8 +368,7 @@ public final class DirectRounds {
             + carried.stream()
                 .mapToDouble(push -> Math.abs(push.term().factor()) * push.norm())
                 .sum();
-    // An owner's residual comes from earlier exchanges, and fades within a few turns of its
-    // fragment.
+    // A sum includes its owner's residual from earlier exchanges, so the limit falls only slowly.
     mostNorm = Math.max(LONGEST_SUM * norm, mostNorm * (1 - 1.0 / KEPT_RECEIPTS / MOST_WAIT));
     slack = plan.slack(waiting);
     for (int slice = 0; slice < exchange.slices(); slice++) {
@@ -423,7 +404,7 @@ public final class DirectRounds {
     }
   }
 
-  /** Takes over an event that concerns only the direct exchange, and says whether it was one. */
+  /** Handles an event if it concerns only the direct exchange, and returns whether it did. */
   public boolean takes(Event event, Effects effects) {
     switch (event) {
       case Event.TimerFired e when e.timer().equals(TIMER) -> overdue = true;
@@ -464,15 +445,15 @@ public final class DirectRounds {
   }
 
   /**
-   * A member has been answered twice, as when its own timeout has passed. Until an exchange has
-   * been timed, that is the only limit.
+   * Records that a member has asked again, as after its timeout. Until one exchange has been timed,
+   * this is the only limit on an exchange's duration.
    */
   public void askedAgain(double now) {
     overdue |= plan.latest() == null && running != null && now > running.beganAt + slack;
   }
 
   /**
-   * A member that lacks most sums has a slow line. One that lacks a few cannot reach their owners.
+   * Resends sums. A member that lacks most has a slow link; if it lacks a few, their owners failed.
    */
   private void sendAgain(Exchange exchange, PeerId to, Want want, double now, Effects effects) {
     List<Place> places =
@@ -507,9 +488,9 @@ public final class DirectRounds {
   }
 
   /**
-   * Ends the exchange if it has all sums that are in time, and says whether it has.
+   * Ends the exchange once all sums have arrived or are overdue, and returns whether it did.
    *
-   * @param changed takes over what it adds to the members' parameters, encoded and as values
+   * @param changed takes over the change to the members' parameters, encoded and as values
    */
   public boolean advance(
       BiConsumer<EncodedVector.Payload, PackedVector> changed, double now, Effects effects) {
@@ -587,14 +568,12 @@ public final class DirectRounds {
     }
   }
 
-  /** The form that follows the exchange which has just ended. */
+  /** The format for the pushes after the exchange that has just ended. */
   public PushFormat next() {
     return after(recent.getLast().format, recent.getLast().format);
   }
 
-  /**
-   * The form of a member's next push if no exchange answers it; null if it has not pushed in one.
-   */
+  /** The format for a member that is answered between exchanges; null if it has not pushed yet. */
   public @Nullable PushFormat next(PeerId member) {
     Cut cut = isMember(member) ? cuts.get(member) : null;
     return cut == null
@@ -610,22 +589,22 @@ public final class DirectRounds {
     return new PushFormat(usual.level(), pushed.turn() + 1L);
   }
 
-  /** The members' parameters have changed in another way than by an exchange. */
+  /** Call this when the members' parameters have changed other than by an exchange. */
   public void forgetExchanges() {
     recent.forEach(Exchange::close);
     recent.clear();
   }
 
-  /** Records that the worker is sent the members' parameters by the server. */
+  /** Records that the server sends the worker parameters, not just the names of sums. */
   public void fetches(PeerId worker) {
     group.fetches(worker, exchanges);
   }
 
   /**
-   * Gives up on a worker that has fallen too far behind to be sent the sums.
+   * Removes a member that has fallen too far behind to be sent the sums.
    *
-   * @param missed the number of latest exchanges that it lacks
-   * @return what those have added; empty if they are no longer known
+   * @param missed the number of latest exchanges that the worker lacks
+   * @return the changes of those exchanges; empty if they are no longer kept
    */
   public List<PackedVector> leaveBehind(PeerId worker, long missed, double now) {
     if (missed > recent.size()) {
@@ -644,17 +623,17 @@ public final class DirectRounds {
         + " exchange";
   }
 
-  /** Sends what must precede an answer to that worker. */
+  /** Sends the orders and receipts that must precede an answer to that worker. */
   public void beforeAnswer(PeerId to, Effects effects) {
     group.beforeAnswer(to, self, effects);
     heldBack.told(to);
   }
 
   /**
-   * The sums that an answer names in place of its values.
+   * The names of the sums that replace the values in an answer.
    *
    * @param missed the number of latest exchanges that the worker lacks
-   * @return null unless their sums were sent to it
+   * @return null unless the sums of all those exchanges were sent to the worker
    */
   public @Nullable NamedSums naming(PeerId to, long missed) {
     List<Exchange> named = recent.stream().skip(Math.max(0, recent.size() - missed)).toList();
@@ -663,7 +642,7 @@ public final class DirectRounds {
         || !named.stream().allMatch(exchange -> exchange.receivers.contains(to))) {
       return null;
     }
-    // An answer needs a difference, even if that is zero.
+    // An answer must name at least one change, so a zero change stands in.
     List<Change> changes =
         named.isEmpty()
             ? List.of(new Change(0, formats.smallest().number(), 1, new BitSet()))
@@ -675,7 +654,7 @@ public final class DirectRounds {
         changes.stream().mapToDouble(change -> formats.numbered(change.format()).share()).sum());
   }
 
-  /** What the user should be told, since the last call. */
+  /** Returns the messages for the user since the last call. */
   public List<String> takeNotes() {
     List<String> all = List.copyOf(notes);
     notes.clear();

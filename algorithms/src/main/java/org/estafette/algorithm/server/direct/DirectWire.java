@@ -53,14 +53,14 @@ public final class DirectWire {
       List.of(Orders.class, Slice.class, Call.class, Sum.class, Want.class);
 
   /**
-   * What a message costs, for a simulation. At full size, its fields are too few to count, and all
-   * slices and fragments are equally long, which those of a miniature are not.
+   * The cost of a message in a simulation. At full size the fields are negligible, and all slices
+   * and fragments are equally long, which is not so for the small model that stands in.
    *
-   * @param share of the parameters that its sender or receiver works on
+   * @param share the share of all parameters that the sender or receiver has to process
    */
   public record Size(long tensorBytes, double share) {}
 
-  /** A message that has been read. Its tensor lasts as long as the update that carried it. */
+  /** A decoded message. Its tensor is valid as long as the update that carried it. */
   record Read(DirectMessage message, MemorySegment tensor) {}
 
   private final SizedPools pools = new SizedPools();
@@ -68,7 +68,6 @@ public final class DirectWire {
 
   DirectWire() {}
 
-  /** What that message stands for. */
   public static Size size(DirectShare share) {
     MemorySegment bytes = segment(share.bytes());
     return new Size(
@@ -80,17 +79,14 @@ public final class DirectWire {
     return ((Float32Vector) memory.vector()).segment();
   }
 
-  /** Memory for so many bytes. */
   Lease lease(long bytes) {
     return pools.leaseBytes(bytes);
   }
 
-  /** A message without a tensor. */
   DirectShare share(Header from, DirectMessage message) {
     return share(from, message, MemorySegment.NULL, new Size(0, 0));
   }
 
-  /** A message with one of so many slices. */
   DirectShare share(
       Header from,
       DirectMessage message,
@@ -101,9 +97,6 @@ public final class DirectWire {
         from, message, slice, new Size(format.meanBytes() / slices, format.share() / slices));
   }
 
-  /**
-   * @param from names the run, the sender and the server's generation
-   */
   private DirectShare share(Header from, DirectMessage message, MemorySegment tensor, Size size) {
     Header header =
         new Header(from.run(), from.sender(), from.incarnation(), ++sent, from.generation(), 0, 0);
@@ -197,7 +190,7 @@ public final class DirectWire {
     out.writeInt(place.slice());
   }
 
-  /** Null if the update is damaged, which counts as its loss. */
+  /** Decodes a message; null if it is damaged, which counts as its loss. */
   static @Nullable Read read(DirectShare share) {
     MemorySegment from = segment(share.bytes()).asSlice(0, PrefixLease.bytes(share.bytes()));
     try {
@@ -210,7 +203,7 @@ public final class DirectWire {
     }
   }
 
-  /** The numbers are the places in {@link #KINDS}. */
+  /** The cases are the indices in {@link #KINDS}. */
   private static DirectMessage read(ByteBuffer in) {
     return switch (in.get()) {
       case 0 ->

@@ -41,19 +41,19 @@ import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a worker that encodes its pushes, and has it take part in the direct exchange whenever its
- * server says so. The worker within still sees a push and an answer in each round.
+ * Wraps a worker that encodes its pushes, and has it take part in the direct exchange whenever the
+ * server says so. The wrapped worker still sees one push and one answer in each round.
  */
 public final class DirectWorker extends ForwardingWorker {
 
   private static final String WANT = "sums";
 
-  /** The worker's codec. */
+  /** The error feedback of the worker's codec. */
   public interface Errors {
-    /** Takes back that share of a slice which has not reached the model. */
+    /** Adds that share of a lost slice to the error, so that a later push carries it. */
     void takeBack(PackedVector push, int slice, int slices, double share);
 
-    /** Whether the worker stops after its latest push, whose form then fits no exchange. */
+    /** Whether the latest push is a stopping worker's whole push, whose format fits no exchange. */
     boolean isLastPush();
   }
 
@@ -73,26 +73,23 @@ public final class DirectWorker extends ForwardingWorker {
   private final NavigableMap<Long, Sent> sent = new TreeMap<>();
 
   /**
-   * That of the latest message to the server, which names this worker and the server's generation.
+   * The header of the latest message to the server, with this worker's and the server's identity.
    */
   private @Nullable Header self;
 
   private Partition partition = Partition.NONE;
 
-  /** The sequence number of the latest push, and whether that went to the owners. */
+  /** The sequence number of the latest push, and below whether it went to the owners. */
   private long pushed;
 
   private boolean direct;
 
-  /** That of the latest push if it went to the owners. A repetition needs it after its receipt. */
+  /** The latest push's outline, if it has one. A repetition may need it after the receipt. */
   private @Nullable Outline outlined;
 
   private @Nullable Due due;
   private double now;
 
-  /**
-   * @param seed the run's
-   */
   public DirectWorker(ServerWorker worker, Errors errors, Layout layout, long seed) {
     super(worker);
     this.errors = errors;
@@ -198,7 +195,7 @@ public final class DirectWorker extends ForwardingWorker {
     }
   }
 
-  /** The sums will never come, so the worker within need not wait for its timeout. */
+  /** The sums will never come, so the wrapped worker's timeout fires at once. */
   private void giveUp(Want refused, Effects effects) {
     if (due != null && sums.lacking(due.changes()).stream().anyMatch(refused.places()::contains)) {
       dropDue(effects);
@@ -229,7 +226,7 @@ public final class DirectWorker extends ForwardingWorker {
     }
   }
 
-  /** Cuts the pushes of the worker within. */
+  /** Cuts the wrapped worker's pushes into slices for the owners. */
   private final class Slicing extends ForwardingEffects {
 
     private final Effects driver;

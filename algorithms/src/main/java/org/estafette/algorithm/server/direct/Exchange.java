@@ -26,9 +26,7 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One exchange as the server sees it: its calls, its own part, and the sums that have come back.
- */
+/** One exchange as the server sees it: its calls, its own part, and the sums that have arrived. */
 final class Exchange {
 
   private record Arrival(Sum sum, double seconds) {}
@@ -43,10 +41,10 @@ final class Exchange {
   private final Lease ownMemory;
   private final Lease memory;
 
-  /** What the server has and the workers lack, such as the pushes of guests. */
+  /** The part of the server's model that the members lack, such as the pushes of guests. */
   private final PackedVector own;
 
-  /** The sums in a row, which at the end has zeros for those that have not come. */
+  /** The sums of all slices in order. A sum that never arrives is zero at the end. */
   private final PackedVector change;
 
   private final SortedMap<Integer, Arrival> arrivals = new TreeMap<>();
@@ -76,10 +74,7 @@ final class Exchange {
   }
 
   /**
-   * Encodes the server's part.
-   *
-   * @param known the parameters that the workers have
-   * @return its norm
+   * Encodes the server's parameters minus the members' {@code known} ones, and returns the norm.
    */
   double contribute(Float32Vector parameters, Float32Vector known) {
     if (!own.encode(parameters, known, null)) {
@@ -88,7 +83,6 @@ final class Exchange {
     return Math.sqrt(own.squaredNorm());
   }
 
-  /** The call for the owner of a slice. */
   Call call(int slice, double patience) {
     return new Call(
         new Place(number, slice),
@@ -100,16 +94,11 @@ final class Exchange {
         receivers);
   }
 
-  /** The server's part of that slice. */
   MemorySegment own(int slice) {
     return own.slice(slice, slices()).segment();
   }
 
-  /**
-   * Takes in a sum, unless it is unsound.
-   *
-   * @param mostNorm beyond which its owner must be broken
-   */
+  /** Records a sum, unless it is malformed or its norm exceeds {@code mostNorm}. */
   void received(PeerId sender, Sum sum, MemorySegment bytes, double mostNorm, double now) {
     int slice = partition.owners().indexOf(sender);
     if (slice < 0
@@ -125,7 +114,7 @@ final class Exchange {
         arrivals.put(slice, new Arrival(sum, now - beganAt));
       }
     } catch (IllegalArgumentException damaged) {
-      // It counts as lost.
+      // A damaged sum counts as lost.
     }
   }
 
@@ -133,9 +122,7 @@ final class Exchange {
     return arrivals.containsKey(slice);
   }
 
-  /**
-   * The server's own sum has not travelled, and says nothing about the time that the others need.
-   */
+  /** Leaves out the server's own sum, which has not travelled and so says nothing about timing. */
   long arrivedFromMembers() {
     return ofMembers().count();
   }
@@ -154,7 +141,7 @@ final class Exchange {
     return lost;
   }
 
-  /** Whether most of the other owners have missed that term, so that its sender is to blame. */
+  /** Whether most other owners lack the term's slice, so that its sender is to blame. */
   boolean wasLate(int term) {
     PeerId sender = terms.get(term).source().sender();
     List<Integer> others =
@@ -165,13 +152,13 @@ final class Exchange {
     return 2 * others.stream().filter(lost::get).count() > others.size();
   }
 
-  /** Whether the sum of that slice has every term that most others have. */
+  /** Whether the sum of that slice lacks only terms whose senders were late. */
   boolean isComplete(int slice) {
     return Objects.requireNonNull(arrivals.get(slice)).sum().missing().stream()
         .allMatch(this::wasLate);
   }
 
-  /** Null if no member's sum has come. */
+  /** The measured times of the exchange; null if no member's sum has arrived. */
   DirectPlan.@Nullable Times times() {
     if (arrivedFromMembers() == 0) {
       return null;
@@ -185,7 +172,7 @@ final class Exchange {
         receivers.size());
   }
 
-  /** Of times that other machines have measured, and that cannot exceed the whole. */
+  /** The median of times that the members report, limited to what the server has measured. */
   private double median(ToDoubleFunction<Arrival> seconds, double most) {
     double[] all = ofMembers().mapToDouble(seconds).sorted().toArray();
     double median = all[all.length / 2];
@@ -202,34 +189,33 @@ final class Exchange {
         });
   }
 
-  /** Adds a multiple of the members' pushes, which is the sums without the server's own part. */
+  /** Adds a multiple of the members' pushes: the sums without the server's own part. */
   void addPushes(FlatVector to, double factor) {
     PackedVector.addAll((Float32Vector) to, List.of(change, own), new double[] {factor, -factor});
   }
 
-  /** What it adds to the parameters that the workers have. */
+  /** The change to the members' parameters. */
   PackedVector values() {
     return change;
   }
 
-  /** The same as an encoded difference, which the caller must close. */
+  /** The change as an encoded difference, which the caller must close. */
   EncodedVector.Payload difference() {
     return new EncodedVector.Payload(format.encoding(), memory.retain(), format.bytes(), 0);
   }
 
-  /** How a worker that has the sums is told of that difference. */
+  /** Names the change for a worker that already has the sums. */
   Change describe() {
     BitSet sums = new BitSet();
     arrivals.keySet().forEach(sums::set);
     return new Change(number, format.number(), slices(), sums);
   }
 
-  /** Releases the server's part, which is of no use once the exchange has ended. */
+  /** Releases the server's part. The sums stay until {@link #close}, to be resent. */
   void ended() {
     ownMemory.close();
   }
 
-  /** Releases the rest. */
   void close() {
     memory.close();
   }

@@ -41,7 +41,7 @@ final class ReceivedSums {
     dropUpTo(place.exchange() - DirectRounds.KEPT_EXCHANGES);
   }
 
-  /** The sums that these changes need and that have not come. */
+  /** The sums that these changes need and that have not arrived. */
   List<Place> lacking(List<Change> changes) {
     return changes.stream()
         .flatMap(
@@ -51,9 +51,9 @@ final class ReceivedSums {
   }
 
   /**
-   * Puts the changes together as the difference that a server would have sent.
+   * Joins the changes into the difference that a server would have sent.
    *
-   * @param leases provides a vector if somebody needs it decoded
+   * @param leases provides a vector if the difference has to be decoded
    */
   Lease join(List<Change> changes, Supplier<Lease> leases) {
     Lease memory =
@@ -89,7 +89,6 @@ final class ReceivedSums {
         .forEach(place -> Objects.requireNonNull(sums.remove(place)).memory().close());
   }
 
-  /** Forgets everything. */
   void clear() {
     dropUpTo(Long.MAX_VALUE);
     used = 0;

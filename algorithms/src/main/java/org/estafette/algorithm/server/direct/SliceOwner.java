@@ -24,19 +24,19 @@ import org.estafette.memory.Pages;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a worker that sums one slice of all pushes. It keeps what rounding has left of its
- * sums for the next one, as in error feedback (arXiv 1809.07599), until the slices are cut anew.
+ * Sums one slice of all pushes, on a worker or the server. The rounding error of each sum goes into
+ * the next, as in error feedback (arXiv 1809.07599), until the partition changes.
  */
 final class SliceOwner {
 
   static final String TIMER = "slices";
 
-  /** The slices of a sender that it keeps. A push may wait for the turn of its fragment. */
+  /** The most slices kept per sender. A push may wait several exchanges for its fragment's turn. */
   private static final int MOST_KEPT = 6;
 
   private record Kept(Source source, Lease memory, MemorySegment bytes, double arrivedAt) {}
 
-  /** Takes a sum, whose bytes last only during the call. */
+  /** Receives a sum, whose bytes are valid only during the call. */
   interface Sums {
     void summed(Call call, Sum sum, PackedVector values);
   }
@@ -51,7 +51,7 @@ final class SliceOwner {
 
   private @Nullable Float32Vector residual;
 
-  /** Of the call that has left that residual. */
+  /** The call whose rounding error is the residual. */
   private @Nullable Call before;
 
   SliceOwner(AutoFormats formats, DirectWire wire) {
@@ -83,7 +83,7 @@ final class SliceOwner {
     overdue = true;
   }
 
-  /** Sums the slices once it has all, or all that are in time. The server's is always awaited. */
+  /** Sums the slices once all have arrived or are overdue. The server's slice is always awaited. */
   void advance(double now, Effects effects, Sums sums) {
     Call due = call;
     Kept ofServer = due == null ? null : find(new Source(PeerId.SERVER, 0, due.place().exchange()));
@@ -130,12 +130,12 @@ final class SliceOwner {
     return residual;
   }
 
-  /** Whole models of more than two bits are cut into slices at other places than the rest. */
+  /** A whole model of over two bits is sliced at other offsets, so the residual would not fit. */
   private static boolean ignoresTensors(Format format) {
     return format.level().fragments() == 1 && format.level().bits() > 2;
   }
 
-  /** Adds the slices in one pass, and returns the terms that have none. */
+  /** Adds the slices to the sum in one pass, and returns the terms whose slices are missing. */
   private BitSet add(Call due, Format format, Kept ofServer, Float32Vector sum) {
     List<Term> terms = new ArrayList<>(due.terms());
     terms.add(new Term(ofServer.source(), 1));
@@ -170,7 +170,6 @@ final class SliceOwner {
     slice.memory().close();
   }
 
-  /** Gives back the memory of its slice. */
   void dropResidual() {
     if (residual != null) {
       Pages.release(residual);
@@ -178,7 +177,6 @@ final class SliceOwner {
     }
   }
 
-  /** Forgets everything. */
   void clear() {
     kept.values().forEach(slices -> slices.forEach(slice -> slice.memory().close()));
     kept.clear();

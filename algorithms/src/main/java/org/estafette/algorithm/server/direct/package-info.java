@@ -1,9 +1,10 @@
 /**
- * The direct exchange, in which a server's workers sum their pushes among themselves. A server's
- * line would carry every push and every answer. Here each line carries less than two compressed
- * models each way, however many workers there are, and an update takes two hops and is rounded
- * twice, as through a server. The server still checks and weighs every push, deals the work, and
- * has the model.
+ * The direct exchange, in which a server's workers sum their pushes among themselves, by a
+ * reduce-scatter and an all-gather. The workers that take part are its members. Each push is cut
+ * into slices, and each slice has an owner that sums it. Without it, the server's link would carry
+ * every push and every answer. Here each link carries less than two compressed models each way,
+ * however many workers there are, and an update takes two hops and is rounded twice, as through a
+ * server. The server still checks and weighs every push, assigns the work, and holds the model.
  *
  * <pre>
  * a member pushes:     an Outline to the server, a Slice to each owner        DirectWorker
@@ -14,9 +15,9 @@
  * the server:          adds the sums, and answers with their names            NamedSums
  * </pre>
  *
- * <p>The server alone decides which sums count, so all members keep the same parameters. One that
- * lacks a sum gets it from the server. Whatever is late is left out, and a receipt has its sender
- * add that slice to its next push. If that never comes, the server assigns the steps again.
+ * <p>The server alone decides which sums count, so all members keep the same parameters. A member
+ * that lacks a sum gets it from the server. A late slice is left out, and a receipt tells its
+ * sender to add it to the next push. If that push never comes, the server assigns the steps again.
  *
  * <p>The members' last pushes carry every parameter, and share one last exchange. {@link
  * org.estafette.algorithm.scheduler.DirectPlan} has the rules.

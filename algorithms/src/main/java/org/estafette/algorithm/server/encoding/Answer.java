@@ -11,14 +11,16 @@ import org.estafette.memory.Lease;
 /** An answer that is yet to be encoded. */
 record Answer(PeerId to, Receiver receiver, GlobalModel model) {
 
-  /** Its message with other parameters in place of its own, which are released. */
+  /** This answer's message with other parameters. The former ones are released. */
   GlobalModel with(Lease parameters) {
     model.discard();
     return new GlobalModel(
         model.header(), parameters, model.answers(), model.outcome(), model.assignment());
   }
 
-  /** Its message with the names of sums in place of its parameters, which are released. */
+  /**
+   * This answer's message with the names of sums in place of its parameters, which are released.
+   */
   GlobalModel naming(NamedSums sums, long base) {
     model.discard();
     return new GlobalModel(
@@ -31,18 +33,19 @@ record Answer(PeerId to, Receiver receiver, GlobalModel model) {
         sums);
   }
 
-  /** The same answer without its parameters, which the server would otherwise have to copy. */
+  /**
+   * Releases the parameters of an answer that has to wait, or the server would have to copy them.
+   */
   Answer waiting() {
     return new Answer(to, receiver, with(Update.NO_TENSOR));
   }
 
-  /** Whether the next push must carry every parameter. */
   private boolean asksForWhole() {
     Assignment next = model.assignment();
     return next != null && next.format() != null && next.format().whole();
   }
 
-  /** The same answer with another wish for the next push, which stays whole if it had to be. */
+  /** This answer with another format for the next push. A demand for a whole push is kept. */
   Answer asking(PushFormat format) {
     Assignment next = model.assignment();
     return next == null

@@ -32,12 +32,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The difference from the initial parameters travels in 4 bits. So does what a worker has missed
  * while it waited, unless it has waited for longer than {@code workers.timeout}; it is then
  * answered like a newcomer. With fragments, the workers of a round all send the same fragment, and
- * get that fragment back. Otherwise they would correct the same error again and again.
+ * get that fragment back. Otherwise the workers would correct the same error again and again.
  *
  * <p>The server cannot keep a large model for each worker, so newcomers then share the {@link
- * SentModel} of the others. A common round's answer is encoded once for all of them, and one that
- * has missed some gets them as a {@link Series}. A worker that waits, or that keeps to other rounds
- * or bits than the others, goes on with a copy.
+ * SentModel} of the others. A common round's answer is encoded once for all of them, and a worker
+ * that has missed answers gets them as a {@link Series}. A worker that waits, or whose rounds or
+ * bits differ from the others', gets a copy of its own.
  */
 final class AnswerEncoder {
   /**
@@ -48,10 +48,10 @@ final class AnswerEncoder {
 
   private static final Encoding SHORTEST = new FragmentsProvider().encoding();
 
-  /** Up to so many sets of parameters are kept rather than send a newcomer a whole model. */
+  /** Up to this many models are kept if that spares a newcomer the download of a whole one. */
   private static final int FEW_MODELS = 4;
 
-  /** After so many answers in a row that did not suit a worker, it stops sharing. */
+  /** A worker stops sharing a model after this many answers in a row at other times or bits. */
   static final int MOST_MISFITS = 8;
 
   private final Server server;
@@ -59,10 +59,10 @@ final class AnswerEncoder {
   private final Function<Encoding, Optional<PushEncoder>> encoders;
   private final @Nullable InitialParameters initial;
 
-  /** Whether a fragment is long enough for a newcomer to measure its link by. */
+  /** Whether the model is so large that one fragment suffices to measure a newcomer's link. */
   private final boolean large;
 
-  /** The models that have moved to the parameters of the present event's answers. */
+  /** The models that have already advanced in the current event. */
   private final Set<SentModel> advanced = new HashSet<>();
 
   private @Nullable Supplier<Lease> vectors;
@@ -81,7 +81,7 @@ final class AnswerEncoder {
     this.large = large;
   }
 
-  /** Begins the answers of another event, whose vectors come from these effects. */
+  /** Begins the answers of a new event, whose vectors are leased from these effects. */
   void begin(Effects effects) {
     vectors = effects::lease;
     advanced.clear();
@@ -92,7 +92,7 @@ final class AnswerEncoder {
   }
 
   /**
-   * @param together whether others with the same parameters are answered at this moment
+   * @param together whether other workers with the same parameters are answered at this moment
    */
   GlobalModel encode(Answer answer, boolean together, Route route) {
     GlobalModel model = answer.model();
@@ -101,7 +101,7 @@ final class AnswerEncoder {
     int shard = next != null ? next.order().shard() : receiver.shard;
     boolean repeated = model.answers() == receiver.request;
     boolean fromInitial = receiver.hasInitial && (repeated || receiver.known == null);
-    // The difference from other parameters would be too large to compress.
+    // After a lost answer or a change of shard, the worker's parameters are no usable base.
     boolean whole = repeated || !server.sameParameters(shard, receiver.shard);
     boolean woken =
         repeated
@@ -114,7 +114,7 @@ final class AnswerEncoder {
     long base = receiver.answer;
     receiver.answer = model.header().sequence();
     receiver.request = model.answers();
-    // The header carries the next round's number, and this answers the round before.
+    // The header has the next round's number, but the answer belongs to the round before.
     long turn = receiver.turn < 0 ? model.header().round() - 1 : receiver.turn;
     receiver.turn =
         next == null
@@ -144,7 +144,7 @@ final class AnswerEncoder {
     SentModel known = Objects.requireNonNull(receiver.known);
     boolean suits = together && receiver.encoder != null && receiver.encoder.isLike(encoder);
     receiver.misfits = suits ? 0 : receiver.misfits + 1;
-    // A worker that is late on its own makes do with what the others have got.
+    // A single late worker gets only the differences that the others have already received.
     boolean advances =
         receiver.position == known.position() || (together && !advanced.contains(known));
     return advances && !advance(answer, known, encoder)
@@ -152,7 +152,7 @@ final class AnswerEncoder {
         : since(receiver.position, base, answer, known);
   }
 
-  /** For the encoding in which most of the model's workers push. */
+  /** An encoder for the encoding in which most of the model's workers push. */
   private @Nullable PushEncoder usualEncoder(SentModel model) {
     List<PushEncoder> all =
         receivers.holdersOf(model).stream()
@@ -172,7 +172,7 @@ final class AnswerEncoder {
         .orElse(null);
   }
 
-  /** The answer to a worker that has none to build on. */
+  /** Encodes the answer to a worker that has no earlier answer as a base. */
   private GlobalModel first(Answer answer, boolean fromInitial) {
     Receiver receiver = answer.receiver();
     receivers.setKnown(receiver, null);
@@ -187,7 +187,7 @@ final class AnswerEncoder {
       receivers.setKnown(receiver, open.getFirst());
       return answer.with(open.getFirst().parameters().retain());
     }
-    // Before the first push there is no difference to send.
+    // An untrained model has no difference to send, so the shortest encoding is enough.
     boolean untrained = large && answer.model().header().version() == 0;
     PushEncoder encoder =
         !fromInitial ? null : untrained ? encoders.apply(SHORTEST).orElse(null) : forLongGaps();
@@ -202,7 +202,7 @@ final class AnswerEncoder {
         : whole(answer);
   }
 
-  /** The models that a newcomer should share rather than have its own, the most used first. */
+  /** The models that a newcomer may share instead of getting its own, the most used first. */
   private List<SentModel> toShare(Answer answer) {
     Receiver newcomer = answer.receiver();
     if (!newcomer.shares
@@ -218,7 +218,7 @@ final class AnswerEncoder {
                         && (holder.direct || receivers.isFull(model.parameters().vector()))
                         && holder.turn != Receiver.NO_ROUND
                         && server.sameParameters(holder.shard, newcomer.shard)))
-        // Others may be those of a worker on a fast link, which nobody will bring up to date.
+        // Any other model may belong to a worker on a fast link, and would never advance.
         .filter(model ->
             model.reachesInitial()
                 || usualEncoder(model) != null
@@ -237,7 +237,7 @@ final class AnswerEncoder {
     return false;
   }
 
-  /** The differences that the worker lacks, unless whole parameters are shorter. */
+  /** Answers with the differences since that position, or with whole parameters if shorter. */
   GlobalModel since(long position, long base, Answer answer, SentModel known) {
     if (!known.canSend(position)) {
       return whole(answer);

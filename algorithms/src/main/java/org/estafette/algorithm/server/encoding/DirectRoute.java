@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * wait for the exchange that carries its pushes.
  *
  * <p>A worker that has other parameters gets the difference in 4 bits, and then counts as having
- * the same. The tenth that this leaves out is that of a few rounds, and only moves the point at
- * which that worker takes its gradients.
+ * the same. Rounding loses about a tenth of that difference, which spans only a few rounds. The
+ * error only moves the point at which that worker takes its gradients.
  */
 final class DirectRoute implements Route {
 
@@ -50,22 +50,18 @@ final class DirectRoute implements Route {
   private final Server server;
   private final Receivers receivers;
 
-  /** For the next exchange, and for the one that is running. */
+  /** The answers that wait for the next exchange, and below those that wait for the running one. */
   private final List<Answer> queued = new ArrayList<>();
 
   private final List<Answer> awaiting = new ArrayList<>();
 
-  /** That of the members, or of those who would be the first. */
+  /** The parameters of the members, or of the workers that would become the first members. */
   private @Nullable SentModel model;
 
   private int wanted;
 
-  /** The time of the latest event. */
   private double latest;
 
-  /**
-   * @param server whose answers these are
-   */
   DirectRoute(DirectRounds rounds, Server server, Receivers receivers, AnswerEncoder encoder) {
     this.encoder = encoder;
     this.rounds = rounds;
@@ -73,7 +69,6 @@ final class DirectRoute implements Route {
     this.receivers = receivers;
   }
 
-  /** Decides anew who the members are. */
   private void regroup(double now, Effects effects) {
     Map<SentModel, List<PeerId>> able = new LinkedHashMap<>();
     receivers.byWorker.forEach((worker, receiver) -> {
@@ -101,8 +96,8 @@ final class DirectRoute implements Route {
   }
 
   /**
-   * A worker that only follows the others' long rounds is beside the server, whose part of an
-   * exchange carries its push. An earlier answer would lack the members' pushes of its fragment.
+   * A worker on a fast link that only follows the others' long rounds pushes to the server, whose
+   * part of an exchange carries the push. An earlier answer would lack the members' pushes.
    */
   @Override
   public boolean awaitsSums(PeerId worker) {
@@ -115,19 +110,17 @@ final class DirectRoute implements Route {
     return rounds.isMember(worker) && new HeldBack(server).inLastRounds();
   }
 
-  /** Lets the rules compare the two ways, once in a round. */
+  /** Lets the plan compare the direct route with that through the server, once in each round. */
   private void review(double now) {
     rounds.review(() -> server.exchangeTimes().ofWorkers(), now);
   }
 
-  /** Whether only exchanges may change these parameters. */
+  /** Whether these are the members' parameters, which only exchanges may change. */
   private boolean owns(SentModel known) {
     return rounds.isActive() && known.equals(model);
   }
 
-  /**
-   * The parameters that the worker should be brought to, so that it can be a member; null for none.
-   */
+  /** The members' parameters, if the worker should get them in order to join; otherwise null. */
   private @Nullable SentModel toJoin(Answer answer, double now) {
     boolean joins =
         wanted > 1
@@ -140,7 +133,7 @@ final class DirectRoute implements Route {
   }
 
   /**
-   * Takes over an answer that has to wait, and says whether it is one.
+   * Queues an answer if it has to wait for an exchange, and returns whether it did.
    *
    * @param endsRound whether the server has just ended a round that gets an exchange
    */
@@ -162,7 +155,7 @@ final class DirectRoute implements Route {
     return true;
   }
 
-  /** A second answer to a push only matters if it has a round, and the first had none. */
+  /** Handles a second answer to a push. It replaces the held one only if it adds a round. */
   private boolean replacesHeld(List<Answer> held, Answer answer) {
     for (int i = 0; i < held.size(); i++) {
       Answer first = held.get(i);
@@ -291,8 +284,8 @@ final class DirectRoute implements Route {
       List<PackedVector> lacking =
           names == null ? rounds.leaveBehind(answer.to(), missed, latest) : List.of();
       if (!lacking.isEmpty()) {
-        // All that it has missed would take as long to send as it took to miss, so it goes on
-        // from where it is.
+        // The missed changes would take as long to send as they took to miss, so the worker leaves
+        // the group with the parameters that it has.
         receivers.setKnown(receiver, known.before(lacking, encoder::lease));
         return null;
       }
@@ -331,7 +324,7 @@ final class DirectRoute implements Route {
     if (rounds.advance(
         (difference, values) -> changed(difference, values, effects), now, effects)) {
       awaiting.replaceAll(inOneFormat(awaiting));
-      // Those that leave the group now still get the sums by their names.
+      // Workers that leave the group now have the sums, so their answers still only name them.
       regroupAndRelease(awaiting, now, effects, send);
       if (!queued.isEmpty() || hasLastPushes()) {
         effects.setTimer(BEGIN, 0); // Between two events, the server can be saved.
@@ -367,8 +360,8 @@ final class DirectRoute implements Route {
   }
 
   /**
-   * An exchange carries only pushes of one form, so all get the bits that most are asked for, and
-   * the next turn.
+   * An exchange carries pushes of one format, so every member is asked for the median of the
+   * planned bits, and for the next fragment.
    */
   private UnaryOperator<Answer> inOneFormat(List<Answer> answers) {
     List<Level> asked =
@@ -385,10 +378,7 @@ final class DirectRoute implements Route {
     return answer -> answer.asking(format);
   }
 
-  /**
-   * Has a member that is answered between two exchanges keep to the others' bits, and to its own
-   * turns.
-   */
+  /** A member that is answered between exchanges keeps the group's bits and its own turn. */
   private Answer between(Answer answer) {
     PushFormat format = rounds.next(answer.to());
     return format == null ? answer : answer.asking(format);
@@ -399,7 +389,7 @@ final class DirectRoute implements Route {
     regroup(now, effects);
     for (Answer answer : answers) {
       SentModel known = answer.receiver().known;
-      // A worker that has asked for something else meanwhile has been answered.
+      // A worker that has sent a newer request meanwhile has been answered already.
       if (known != null && answer.receiver().request < answer.model().answers()) {
         Lease parameters =
             known.equals(model) || !ServerSchedule.follows(server, answer.to())

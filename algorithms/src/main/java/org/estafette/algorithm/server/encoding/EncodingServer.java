@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * Route} decides how the tensors travel.
  */
 public final class EncodingServer extends ForwardingServer {
-  /** Newcomers share the parameters of others once all of these would take more. */
+  /** Newcomers share other workers' parameters once the kept copies would exceed this size. */
   private static final long MOST_KNOWN_BYTES = 640L << 20;
 
   private final Function<Encoding, Optional<PushEncoder>> encoders;
@@ -57,7 +57,6 @@ public final class EncodingServer extends ForwardingServer {
   private final Route route;
   private boolean toldOfLongRounds;
 
-  /** The time of the latest event. */
   private double latest;
 
   /**
@@ -71,10 +70,10 @@ public final class EncodingServer extends ForwardingServer {
   }
 
   /**
-   * The same for a model of a known size.
+   * Wraps a server whose model has a known size.
    *
    * @param initial null if the workers cannot compute the initial parameters
-   * @param parameters of the model, or of the one that a simulation stands for
+   * @param parameters the size of the model, or of the one that a simulation stands for
    * @param direct null unless workers may exchange directly, which needs a server that only adds up
    *     pushes
    */
@@ -152,12 +151,12 @@ public final class EncodingServer extends ForwardingServer {
     return route.isExchanging();
   }
 
-  /** The share of a push and an answer that an exchange puts on the worker's line. */
+  /** The share of a push and an answer that an exchange puts on the worker's link. */
   public double load(PeerId worker) {
     return route.load(worker);
   }
 
-  /** What the user should be told of the exchanges, since the last call. */
+  /** Returns the messages for the user about the exchanges since the last call. */
   public List<String> takeNotes() {
     List<String> notes = new ArrayList<>(route.takeNotes());
     if (!toldOfLongRounds && ServerSchedule.fragments(this) > 1) {
@@ -204,7 +203,7 @@ public final class EncodingServer extends ForwardingServer {
     }
   }
 
-  /** Holds back the answers that several workers share, until the event shows who gets them. */
+  /** Collects the answers to workers that share parameters, so that each is encoded only once. */
   private final class EncodingEffects extends ForwardingEffects {
     private final List<Answer> shared = new ArrayList<>();
     private final Effects driver;

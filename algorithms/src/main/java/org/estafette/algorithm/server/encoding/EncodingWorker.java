@@ -50,19 +50,18 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
   private static final String UNANSWERED = "unanswered-";
   private static final String RECEIVED = "received-";
 
-  /** Stands for a step whose time is not known yet. */
+  /** The assumed seconds of a step until one has been measured. */
   private static final double STEP_SECONDS = 1;
 
   private final PushEncoder encoder;
   private final double stepAhead;
   private final Room room;
 
-  /** The parameters that encoded answers build on. */
   private final LastAnswer received = new LastAnswer();
 
   private final @Nullable InitialParameters initial;
 
-  /** The pull whose answer will tell the speed of the link; null if there is none. */
+  /** The pull whose answer will measure the link's bandwidth; null if there is none. */
   private @Nullable Pull measuring;
 
   private int incarnation;
@@ -73,12 +72,11 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
 
   private boolean lastPush;
 
-  /** The round that the latest answer has assigned. */
   private @Nullable Assignment assigned;
 
   /**
-   * The start of the round whose push had only one fragment, as long as neither the answers nor the
-   * error have changed in another; otherwise null.
+   * The start of the last round, whose push had one fragment. While answers and error change only
+   * that fragment, the next start reuses the vector; otherwise it is null.
    */
   private @Nullable Lease heldStart;
 
@@ -86,11 +84,11 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
 
   /** What a worker's machine has the memory for. Each case includes those before it. */
   public enum Room {
-    /** It compresses if its link is slow. */
+    /** The worker can compress if its link is slow. */
     COMPRESSION,
-    /** It also trains during an exchange. */
+    /** The worker can also train during an exchange. */
     OVERLAP,
-    /** It does both on a fast link too, if the run takes long rounds. */
+    /** The worker can do both on a fast link too, if the run takes long rounds. */
     LONG_ROUNDS
   }
 
@@ -116,7 +114,7 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
       }
     }
 
-    /** Retains the lease: nobody changes an answer while another holds it. */
+    /** Keeps the answer without a copy, since nobody changes a lease that has several holders. */
     void set(Lease x, long sequence, long ofGeneration) {
       if (kept) {
         drop();
@@ -141,7 +139,7 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
               parameters == null ? "none" : answer + ", the last");
     }
 
-    /** Stands in for an answer, as the base of the next one. */
+    /** Uses the initial parameters as the base of the next answer. */
     void beginWith(Float32Vector initial) {
       drop();
       parameters = VectorPool.adopt("initial parameters", initial);
@@ -224,8 +222,8 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
   }
 
   /**
-   * A server assigns again what an earlier incarnation held back or had on its way, and so does its
-   * successor. Sending that as well would put those steps into the model twice.
+   * Drops the unsent error when the incarnation or the server changes. The server assigns those
+   * steps again, so sending them too would put them into the model twice.
    */
   private void talksTo(int ownIncarnation, long ofServer) {
     boolean anew = ownIncarnation != incarnation || ofServer > generation;
@@ -298,7 +296,7 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
     return Float.BYTES * encoder.length() / encoder.bytesPerSecond() <= step;
   }
 
-  /** A link that has not been measured counts as slow until the answer has measured it. */
+  /** Offers the initial parameters on a slow link. An unmeasured link counts as slow. */
   private Pull offering(Pull pull) {
     Pull.Initial own = initial == null || isFast(pull) ? null : initial.offer().orElse(null);
     measuring = own != null && Double.isNaN(encoder.bytesPerSecond()) ? pull : null;
@@ -372,13 +370,15 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
       begin(start);
     }
 
-    /** The error then holds mostly the worker's own steps, which it must keep in full. */
+    /**
+     * In long rounds the error is mostly the worker's own unsent steps, which it must keep in full.
+     */
     private boolean takesLongRounds() {
       PushFormat format = assigned == null ? null : assigned.format();
       return format != null && format.level() != null && format.level().isLong();
     }
 
-    /** Takes over the lease. */
+    /** Starts the round from these parameters, and takes over the lease. */
     private void begin(Lease start) {
       try (Lease round =
           assigned == null ? start : encoder.start(start, assigned.round(), assigned.format())) {
@@ -413,7 +413,7 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
     if (!delta.settled()) { // Otherwise the push is being repeated.
       encode(delta, h);
     }
-    // A codec without answers of its own gets them for the pushes that another has written for it.
+    // A codec that reads no answers still gets encoded ones if a fallback encoded its push.
     Encoding encoding = EncodedVector.encoding(delta);
     received.keep(
         encoding != null && (encoder.readsAnswers() || !encoding.equals(encoder.encoding())));

@@ -3,44 +3,42 @@ package org.estafette.algorithm.server.encoding;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.jspecify.annotations.Nullable;
 
-/** A worker that can receive differences. */
+/** What the server records about a worker whose answers it can encode as differences. */
 final class Receiver {
-  /** The number of the worker's round is its turn. */
+  /** The worker's round number serves as its turn. */
   static final long OWN_TURN = -1;
 
-  /** Its latest answer had no round, and it has sent nothing since. */
+  /** The worker's latest answer had no round, and the worker has not pushed since. */
   static final long NO_ROUND = -2;
 
-  /** Encodes its answers; null until a push arrives whose encoding suits answers. */
+  /** Encodes the worker's answers; null until a push arrives whose encoding suits answers. */
   @Nullable PushEncoder encoder;
 
-  /** Null if it is not recorded which parameters it has. */
+  /** The parameters that the worker has; null if they are not recorded. */
   @Nullable SentModel known;
 
-  /** Its position in those once the latest answer has arrived. */
+  /** The number of differences of {@link #known} that the worker has been sent. */
   long position;
 
-  /** Whether it may share them. */
+  /** Whether the worker can read a series of differences, and so can share {@link #known}. */
   boolean shares;
 
-  /** Its latest answers in a row that it got alone, or in other bits than it sends. */
+  /** The number of answers in a row that the worker got alone, or in other bits than it sends. */
   int misfits;
 
   /** Sequence number of the latest answer. */
   long answer;
 
-  /** Sequence number of the message that it answers. */
+  /** Sequence number of the message to which that answer replied. */
   long request;
 
   /** The shard of the latest answer that had a round. */
   int shard;
 
-  /** The turn that its next push takes, {@link #OWN_TURN} or {@link #NO_ROUND}. */
+  /** The turn of the worker's next push, {@link #OWN_TURN} or {@link #NO_ROUND}. */
   long turn = OWN_TURN;
 
-  /** Whether it has offered the initial parameters. */
   boolean hasInitial;
 
-  /** Whether it has offered to exchange directly. */
   boolean direct;
 }

@@ -13,10 +13,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The workers that can receive differences, and the parameters that they have, which several may
- * share.
- */
+/** The workers that can receive differences, and their parameters, which several may share. */
 final class Receivers {
 
   final SortedMap<PeerId, Receiver> byWorker = new TreeMap<>();
@@ -25,13 +22,12 @@ final class Receivers {
   private final long mostKnownBytes;
 
   /**
-   * @param mostKnownBytes beyond which all sets of parameters together make it {@link #isFull full}
+   * @param mostKnownBytes the memory for all kept parameters, beyond which {@link #isFull} holds
    */
   Receivers(long mostKnownBytes) {
     this.mostKnownBytes = mostKnownBytes;
   }
 
-  /** The parameters that any worker has. */
   Set<SentModel> models() {
     return holders.keySet();
   }
@@ -82,9 +78,7 @@ final class Receivers {
     return receiver.known != null && holdersOf(receiver.known).size() > 1;
   }
 
-  /**
-   * Gives a worker that has the newest parameters of a shared model a copy that goes its own way.
-   */
+  /** Gives a worker that is up to date with a shared model an independent copy of it. */
   SentModel fork(Receiver receiver) {
     SentModel copy = Objects.requireNonNull(receiver.known).fork();
     setKnown(receiver, copy);

@@ -26,12 +26,11 @@ interface Route {
     return false;
   }
 
-  /** Whether the worker has said that it can. */
+  /** Whether the worker has offered to exchange with other workers. */
   default boolean hasOffered(PeerId worker) {
     return false;
   }
 
-  /** Forgets all workers but these. */
   default void retain(Set<PeerId> live) {}
 
   /**
@@ -43,18 +42,14 @@ interface Route {
     return answers;
   }
 
-  /**
-   * Goes on after an event.
-   *
-   * @param send encodes and sends an answer that need not wait any longer
-   */
+  /** Continues an exchange after an event, and passes answers that are due to {@code send}. */
   default void advance(double now, Effects effects, Consumer<Answer> send) {}
 
   /**
-   * An answer in a form of the route's own; null if it is to be the usual difference.
+   * An answer in the route's own form; null if it is to be the usual difference.
    *
    * @param known the parameters that the worker has
-   * @param base the answer that has brought them
+   * @param base the sequence number of the answer that brought those parameters
    * @param woken whether the worker has waited for a round since then
    */
   default @Nullable GlobalModel encode(Answer answer, SentModel known, long base, boolean woken) {
@@ -82,7 +77,7 @@ interface Route {
     return false;
   }
 
-  /** Whether the model is about to change without a push. */
+  /** Whether an exchange is running, which will change the model without a further push. */
   default boolean isExchanging() {
     return false;
   }
@@ -97,7 +92,6 @@ interface Route {
     return 1;
   }
 
-  /** What the user should be told, since the last call. */
   default List<String> takeNotes() {
     return List.of();
   }

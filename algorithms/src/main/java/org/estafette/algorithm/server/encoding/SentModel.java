@@ -14,9 +14,9 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 
 /**
- * The parameters that one or several workers have been sent, and the latest differences that led to
- * them. A worker that lacks some of these gets the same bytes as the others did, and so the same
- * parameters.
+ * The parameters that one or several workers have been sent, and a log of the latest differences
+ * that led to them. A worker that lacks some differences gets the same bytes as the others did, and
+ * so arrives at the same parameters.
  */
 final class SentModel {
   private Lease parameters;
@@ -26,7 +26,6 @@ final class SentModel {
   /** The number of differences so far. */
   private long position;
 
-  /** Whether the first difference was from the initial parameters. */
   private final boolean fromInitial;
 
   /** Takes over the lease, and changes its vector only while nobody else holds it. */
@@ -39,7 +38,6 @@ final class SentModel {
     return parameters;
   }
 
-  /** Whether it is the very vector of that lease. */
   @SuppressWarnings("ReferenceEquality")
   boolean is(Lease other) {
     return parameters.vector() == other.vector();
@@ -49,26 +47,24 @@ final class SentModel {
     return position;
   }
 
-  /** A model with the same parameters that goes its own way. */
+  /** An independent model with the same parameters. */
   SentModel fork() {
     return new SentModel(parameters.retain(), false);
   }
 
-  /**
-   * A model of its own for a worker that lacks these latest differences, as far as rounding allows.
-   */
+  /** An independent model without these latest differences, up to rounding. */
   SentModel before(List<PackedVector> latest, Supplier<Lease> leases) {
     Lease earlier = parameters.retain().toChange(leases);
     latest.forEach(difference -> difference.addTo((Float32Vector) earlier.vector(), -1));
     return new SentModel(earlier, false);
   }
 
-  /** Whether it has all differences since that position. */
+  /** Whether the log has all differences since that position. */
   boolean reaches(long from) {
     return from >= position - log.size();
   }
 
-  /** Whether a worker with the initial parameters can catch up with it. */
+  /** Whether the log leads all the way from the initial parameters. */
   boolean reachesInitial() {
     return fromInitial && reaches(0);
   }
@@ -76,8 +72,8 @@ final class SentModel {
   /**
    * Encodes one more difference, towards the server's parameters.
    *
-   * @param answer the header of the answer that will carry it
-   * @return false if it cannot be encoded; this model is of no use then
+   * @param answer the header of the answer that will carry the difference
+   * @return false if it cannot be encoded, in which case this model is unusable
    */
   boolean advance(
       Float32Vector x, PushEncoder encoder, PeerId to, Header answer, Supplier<Lease> leases) {
@@ -94,7 +90,7 @@ final class SentModel {
     return true;
   }
 
-  /** Takes over a difference that others have encoded, and that has these values. */
+  /** Applies and takes over a difference that a direct exchange has encoded. */
   void add(EncodedVector.Payload difference, PackedVector values, Supplier<Lease> leases) {
     parameters = parameters.toChange(leases);
     values.addTo((Float32Vector) parameters.vector(), 1);
@@ -107,18 +103,14 @@ final class SentModel {
     logBytes += Series.bytes(difference);
   }
 
-  /** Whether the differences since that position are there, and shorter than whole parameters. */
+  /** Whether the differences since that position are logged, and shorter than whole parameters. */
   boolean canSend(long from) {
     return reaches(from)
         && (from >= position - 1
             || since(from).stream().mapToLong(Series::bytes).sum() < modelBytes());
   }
 
-  /**
-   * The differences since that position, of which there is at least one.
-   *
-   * @param base see {@link EncodedVector.Payload#base}
-   */
+  /** The differences since that position, of which there must be at least one. */
   EncodedVector.Payload payload(long from, long base, Supplier<Lease> leases) {
     List<EncodedVector.Payload> missed = since(from);
     return missed.size() == 1
@@ -131,13 +123,13 @@ final class SentModel {
   }
 
   /**
-   * Drops the differences that nobody needs, or that would take longer than whole parameters.
+   * Drops the differences that no worker needs, or that exceed the size of whole parameters.
    *
-   * @param needed the least position of its workers
-   * @param forNewcomers whether to keep a short way from the initial parameters
+   * @param needed the least position of the model's workers
+   * @param forNewcomers whether to keep a short log that leads from the initial parameters
    */
   void trim(long needed, boolean forNewcomers) {
-    // That is twice the difference in 4 bits which a newcomer would get otherwise.
+    // A quarter of the model is twice the 4-bit difference that a newcomer would otherwise get.
     if (!(forNewcomers && reachesInitial() && logBytes <= modelBytes() / 4)) {
       dropBefore(needed);
     }

@@ -14,8 +14,8 @@ import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 
 /**
- * The parameters, cut into parts so that each of some coverages has all of a part or none of it.
- * The cut is kept for as long as the coverages stay the same.
+ * Cuts the parameters into parts such that each worker's coverage contains a part entirely or not
+ * at all. The cut is cached while the coverages stay the same.
  */
 public final class CoverageParts {
   private final long length;
@@ -37,7 +37,7 @@ public final class CoverageParts {
     return parts;
   }
 
-  /** What none of the latest coverages has. */
+  /** The parameters that none of the latest coverages contains. */
   public Frozen uncovered() {
     return uncovered;
   }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A server's parameters x. Once they are shared, readers get x itself, and the server moves to a
  * copy only if it must write while one of them still reads (copy on write).
  *
- * <p>Small packed pushes are put off until somebody reads x, so that those of a round take one
- * pass. The result is the same as if each had been added at once.
+ * <p>Small packed pushes are deferred until somebody reads x, so that a round's pushes take one
+ * pass over memory. The result is the same as if each had been added at once.
  */
 public final class GlobalParameters {
   private FlatVector vector;
@@ -41,7 +41,6 @@ public final class GlobalParameters {
     }
   }
 
-  /** x, for reading. */
   public FlatVector vector() {
     addPending();
     return vector;
@@ -52,11 +51,11 @@ public final class GlobalParameters {
     return vector;
   }
 
-  /** x ← x + factor·values, which are those of {@code push}. That lease is retained. */
+  /** x ← x + factor·values. The lease {@code push}, which holds the values, is retained. */
   public void add(PackedVector values, double factor, Lease push, Effects effects) {
     pending.add(new Pending(values, factor, push.retain(), effects::lease));
     long bytes = pending.stream().mapToLong(each -> each.values().byteSize()).sum();
-    // Together they must not take more memory than half of x.
+    // The deferred pushes together must not take more memory than half of x.
     if (!PackedVector.isSmall(values.byteSize(), vector.length())
         || 2 * bytes > Float.BYTES * vector.length()) {
       addPending();
@@ -101,7 +100,7 @@ public final class GlobalParameters {
     return lease != null && wanted == vector ? lease.retain() : null;
   }
 
-  /** x in a vector that nobody else reads. */
+  /** Returns x in a vector that nobody else reads. */
   public FlatVector forWriting(Effects effects) {
     addPending();
     return exclusive(effects::lease);

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters on their way to workers: x itself if it is shared, otherwise one copy for all
- * workers that pull the same version. With delay compensation, each worker's is kept until its
- * push.
+ * workers that pull the same version. Delay compensation keeps each worker's copy until its push.
  */
 public final class ParameterSnapshots {
   private static final String PREFIX = "pulled-";
@@ -29,9 +28,7 @@ public final class ParameterSnapshots {
   private @Nullable Kept newest;
 
   /**
-   * Creates an empty set of snapshots.
-   *
-   * @param question what the workers are sent for these parameters
+   * @param question maps the parameters to what workers are sent, which a phased rule changes
    * @param keep whether each worker's copy is kept until its push
    */
   public ParameterSnapshots(
@@ -41,7 +38,6 @@ public final class ParameterSnapshots {
     this.keep = keep;
   }
 
-  /** A lease on the parameters of this version, for {@code worker}. */
   public Lease at(long version, PeerId worker, Effects effects) {
     FlatVector source = question.apply(parameters.vector());
     Lease lease = parameters.lend(source);
