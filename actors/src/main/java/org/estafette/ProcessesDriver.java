@@ -57,10 +57,6 @@ final class ProcessesDriver implements RunDriver {
   private double listedAt = Double.NEGATIVE_INFINITY;
   private boolean stopped;
 
-  /**
-   * @param options of the command, besides those that the configuration stands for
-   * @param scratch a folder for the command's output
-   */
   ProcessesDriver(TrainingConfig config, List<String> options, Path scratch, Consumer<Metric> sink)
       throws IOException {
     config.start().request().resolve(); // A wrong key is refused before a JVM has to start.

@@ -5,7 +5,6 @@ import org.estafette.training.config.setting.ConfigException;
 
 /** Where a {@link TestRun} runs. It passes the run's metrics on only within {@link #advance}. */
 interface RunDriver extends AutoCloseable {
-  /** Whether more can happen. */
   enum State {
     RUNNING,
     /** A simulation has no events left, but has not ended. */
@@ -29,7 +28,6 @@ interface RunDriver extends AutoCloseable {
    */
   String inject(String fault) throws IOException, InterruptedException;
 
-  /** Asks the run to write a checkpoint and end. */
   void stop();
 
   /**

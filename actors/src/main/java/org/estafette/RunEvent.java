@@ -36,7 +36,6 @@ public record RunEvent(double seconds, String subject, String kind, String text)
     }
   }
 
-  /** What a predicate matches, for a message. */
   static String name(Predicate<RunEvent> wanted) {
     return wanted instanceof Named named ? named.name : "an event that the predicate matches";
   }

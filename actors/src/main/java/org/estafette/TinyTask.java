@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.commons.io.function.Uncheck;
 
-/** The task of {@link TrainingConfig#tiny}. */
 final class TinyTask {
   /** The processes of a run read the text from a file, which all runs of this JVM share. */
   private static final Path TEXT = Uncheck.get(TinyTask::writeText);

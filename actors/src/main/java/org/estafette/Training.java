@@ -199,7 +199,6 @@ public final class Training implements AutoCloseable {
     return result.isDone();
   }
 
-  /** The vectors that have not been released. */
   long leased() {
     return coordinator.leased();
   }

@@ -69,13 +69,10 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
 
   sealed interface Message {}
 
-  /** A worker is registered. */
   record Joined(RegisteredWorker worker, boolean refusesFaults) implements Message {}
 
-  /** That incarnation of a worker is gone. */
   record Left(PeerId worker, int incarnation) implements Message {}
 
-  /** The model has this version. */
   record Version(long version) implements Message {}
 
   /** A node has reported how often a fault took effect there. */
@@ -84,7 +81,6 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   /** Adds faults to the plan, unless one has an unknown name. */
   record Plan(FaultPlan plan, CompletableFuture<Reply> reply) implements Message {}
 
-  /** The run is ending. */
   record End() implements Message {}
 
   /** The number makes each one a distinct timer key, even for equal faults at the same time. */
@@ -93,8 +89,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private record Over(long id) implements Message {}
 
   /**
-   * @param position that a resumed run had reached
-   * @param first number of the next fault; higher than those before the run was resumed
+   * @param first the number of the next fault, which is above those from before a resume
    */
   static Behavior<Message> create(
       FaultInjection run,

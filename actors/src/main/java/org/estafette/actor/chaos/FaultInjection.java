@@ -85,7 +85,6 @@ public final class FaultInjection implements FaultHooks {
     return plan;
   }
 
-  /** Sets how worker processes are killed. */
   public void processes(ProcessKiller killer) {
     processes = killer;
   }
@@ -143,12 +142,7 @@ public final class FaultInjection implements FaultHooks {
     versionAwaited = version;
   }
 
-  /**
-   * Starts the {@link FaultCoordinator}.
-   *
-   * @param position that a resumed run had reached
-   * @param first number of the next fault
-   */
+  /** Starts the {@link FaultCoordinator}, which numbers its faults from {@code first}. */
   public void begin(
       ActorContext<?> context,
       PausableClock clock,
@@ -230,7 +224,6 @@ public final class FaultInjection implements FaultHooks {
     }
   }
 
-  /** Injects one fault, or a bundled plan, on request. */
   public void inject(String text, double now, CompletableFuture<Reply> reply) {
     try {
       tell(new FaultCoordinator.Plan(FaultPlanReader.request(text, now), reply));

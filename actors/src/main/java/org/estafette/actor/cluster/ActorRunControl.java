@@ -20,10 +20,7 @@ final class ActorRunControl implements RunControl {
   private final PausableClock clock;
 
   /**
-   * @param tell sends to the actor, at once or when it is up
-   * @param result of the run
-   * @param faults the run's fault injection; null if it allows none
-   * @param clock the run's clock
+   * @param faults the run's fault injection; null if the run allows no faults
    */
   ActorRunControl(
       Consumer<ServerMessage> tell,

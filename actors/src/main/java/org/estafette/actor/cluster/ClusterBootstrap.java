@@ -68,10 +68,7 @@ final class ClusterBootstrap {
     this.source = AddressSources.parse(config.network().cluster().join(), config.source());
   }
 
-  /**
-   * @param begin called once when this node may start its run, on another thread
-   * @param refused called once if it may not, with the reason
-   */
+  /** Calls {@code begin} once this node may start its run, or else {@code refused}. */
   static Behavior<Message> create(
       RunConfig config, Runnable begin, Consumer<JoinException> refused) {
     return Behaviors.setup(c -> new ClusterBootstrap(c, config, begin, refused).start());

@@ -62,21 +62,16 @@ public final class Coordinator extends Role implements AutoCloseable {
   private int endedWorkers;
   private boolean anyFailed;
 
-  /** What each watched actor is that serves workers. */
+  /** The names of the watched actors that serve workers, for the message if one fails. */
   private final Map<ActorRef<?>, String> helpers = new HashMap<>();
 
   /**
    * What to run.
    *
-   * @param run number of the run
-   * @param parts of the run
-   * @param monitor tracks its progress
-   * @param checkpoints of the run
    * @param resume state to resume from, whose vectors the run takes over; null for a new run
    * @param localWorkers workers in this JVM; unless it is 0, the parts' {@linkplain
    *     RunParts#localHosts hosts} take their place
    * @param moreWorkers workers expected from other JVMs
-   * @param origin name and folder of the run
    */
   public record Plan(
       long run,
@@ -92,7 +87,7 @@ public final class Coordinator extends Role implements AutoCloseable {
       return parts.localHosts().filter(_ -> localWorkers > 0);
     }
 
-    /** Those in this JVM that hold the whole model. */
+    /** The number of workers in this JVM that hold the whole model. */
     private int wholeWorkers() {
       return hosts().isPresent() ? 0 : localWorkers;
     }
@@ -265,7 +260,7 @@ public final class Coordinator extends Role implements AutoCloseable {
     }
   }
 
-  /** Or may come to have some. */
+  /** Whether other nodes have hosts, or may still bring some through the gateway. */
   private boolean othersHaveHosts() {
     return plan.parts().config().network().gateway().open()
         || server.hosts.all().stream().anyMatch(host -> !host.key().startsWith("local-"));
@@ -295,7 +290,6 @@ public final class Coordinator extends Role implements AutoCloseable {
     return node.result();
   }
 
-  /** The run's current progress. */
   public RunMonitor.Snapshot now() {
     return hosted.monitor().now();
   }
@@ -318,7 +312,7 @@ public final class Coordinator extends Role implements AutoCloseable {
     tell(new ServerMessage.StopAfterRounds());
   }
 
-  /** Waits until each Prometheus has seen the run's end, as {@link #close} does without a word. */
+  /** Waits until each Prometheus has seen the run's end. {@link #close} does that too, silently. */
   public void awaitLastScrapes() {
     node.awaitLastScrapes();
   }
@@ -328,17 +322,14 @@ public final class Coordinator extends Role implements AutoCloseable {
     return node.management();
   }
 
-  /** Status of the run. */
   public RunView view() {
     return hosted.live();
   }
 
-  /** Commands to the run. */
   public RunControl control() {
     return hosted.control();
   }
 
-  /** Sets how injected faults kill worker processes. */
   public void processes(ProcessKiller killer) {
     if (server.faults != null) {
       server.faults.processes(killer);
@@ -349,22 +340,18 @@ public final class Coordinator extends Role implements AutoCloseable {
     server.tell(message);
   }
 
-  /** See {@link Node#died}. */
   public void died(String key, int status) {
     node.died(key, status);
   }
 
-  /** For tests. */
   ActorSystem<?> system() {
     return node.system();
   }
 
-  /** For tests. */
   GatewayRole gateway() {
     return server.gateway;
   }
 
-  /** For tests. */
   TensorPort port() {
     return server.port;
   }
@@ -374,7 +361,6 @@ public final class Coordinator extends Role implements AutoCloseable {
     server.closing();
   }
 
-  /** The vectors of the tensor channel that have not been released. */
   public long leased() {
     return port().leased();
   }

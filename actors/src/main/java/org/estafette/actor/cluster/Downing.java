@@ -42,10 +42,10 @@ final class Downing {
   /** After the heartbeats' silence, a node waits so long for a standby on its side to take over. */
   private static final Duration STANDBY_DECIDES = Duration.ofSeconds(5);
 
-  /** Two such turns fit into that wait. */
+  /** The delay per older standby before this one decides. Two delays fit into the wait above. */
   private static final Duration STANDBYS_TURN = Duration.ofSeconds(2);
 
-  /** A member that misses others because it has lost the anchor is removed long before. */
+  /** A member that misses others only because it has lost the anchor is gone long before this. */
   private static final Duration ACCUSER_GOES = Duration.ofMinutes(1);
 
   private final ActorContext<Tick> context;
@@ -57,10 +57,10 @@ final class Downing {
   /** Shorter, so that the anchor or a standby decides before the other nodes give up. */
   private final Duration anchorsPatience;
 
-  /** For how long this node has missed the heartbeats of each. */
+  /** How long this node has missed the heartbeats of each member. */
   private Map<UniqueAddress, Duration> unreachable = Map.of();
 
-  /** For how long any node has. */
+  /** How long each member has been unreachable from any node. */
   private Map<UniqueAddress, Duration> accused = Map.of();
 
   private Duration cutOff = Duration.ZERO;

@@ -32,7 +32,6 @@ final class DowningWait {
     this.maxWait = maxWait(system).toNanos();
   }
 
-  /** A node was downed, or has left. */
   void removed(Address node) {
     long now = System.nanoTime();
     removed.values().removeIf(at -> now - at > maxWait);

@@ -36,14 +36,12 @@ final class FailoverNotice {
 
   sealed interface Message {}
 
-  /** The run has ended. */
   record RunOver(String reason) implements Message, ControlMessage {}
 
   private record Standbys(Set<ActorRef<Message>> all) implements Message {}
 
   private record Ended(String reason) implements Message {}
 
-  /** Tells all standby nodes when the run has ended. */
   static void announce(ActorContext<?> context, CompletableFuture<RunResult> result) {
     ActorRef<Message> announcer = context.spawn(announcer(), "succession");
     result.thenAccept(ending -> announcer.tell(new Ended(ending.reason())));
@@ -78,11 +76,7 @@ final class FailoverNotice {
         .build();
   }
 
-  /**
-   * The actor of a node that listens.
-   *
-   * @param over called with the reason when the run has ended
-   */
+  /** The actor of a node that calls {@code over} with the reason when the run has ended. */
   static Behavior<Message> standby(Consumer<String> over) {
     return Behaviors.setup(context -> {
       context.getSystem().receptionist().tell(Receptionist.register(KEY, context.getSelf()));
@@ -133,7 +127,6 @@ final class FailoverNotice {
     return NodeActorSystem.members(system).filter(FailoverNotice::isServerNode);
   }
 
-  /** Whether the member has the server, or can take it over or restart it. */
   static boolean isServerNode(Member member) {
     return member.hasRole(SERVER) || member.hasRole(LAUNCHER);
   }

@@ -21,8 +21,7 @@ final class FailureReport {
   private FailureReport() {}
 
   /**
-   * @param key of a member, by which the run recognizes it when it leaves the cluster; empty for a
-   *     guest
+   * @param key a member's key, by which the run recognizes it when it leaves; empty for a guest
    */
   static ServerMessage.NodeFailed of(String key, WorkerRole.Plan plan, Throwable cause) {
     Throwable why =

@@ -57,11 +57,7 @@ final class GatewayRole extends Role {
     return List.of();
   }
 
-  /**
-   * The run's actor starts at this node: opens the gateway in the background, if the run has one.
-   *
-   * @param folder the run's
-   */
+  /** Opens the gateway in the background, if the run has one, when the run's actor starts here. */
   synchronized void serve(
       ActorContext<?> guardian, RunDescription description, Path folder, EventLog log) {
     ActorRef<Receptionist.Listing> finder = guardian.spawn(serverFinder(), "gateway");
@@ -105,17 +101,14 @@ final class GatewayRole extends Role {
     return invited.resultNow().openOnDemand();
   }
 
-  /** Completed with the port for invited nodes when that is open. */
   CompletableFuture<Integer> bound() {
     return invited.thenCompose(InvitedNodesPort::bound);
   }
 
-  /** The names of the guests that are connected. */
   synchronized Set<String> guestNames() {
     return ports == null ? Set.of() : ports.guests();
   }
 
-  /** Guests that are connected. */
   int guests() {
     return guestNames().size();
   }

@@ -15,11 +15,7 @@ import org.estafette.training.record.LongWait;
 import org.estafette.training.record.Metric;
 import org.estafette.training.transport.TensorPort;
 
-/**
- * The run that a gateway leads to.
- *
- * @param server the run's actor, once it has started
- */
+/** The run that a gateway leads to. {@code server} completes once the run's actor has started. */
 record GatewayRun(
     RunConfig config,
     RunDescription description,

@@ -221,7 +221,6 @@ final class GuestNode implements JoinedNode {
     result.completeExceptionally(why);
   }
 
-  /** Vectors in use; for tests. */
   int leased() {
     NodeResources open = resources;
     return open == null ? 0 : open.port().leased();
@@ -241,7 +240,7 @@ final class GuestNode implements JoinedNode {
     }
   }
 
-  /** What it is still opening would leak otherwise. */
+  /** Waits for the loader, because the resources that it is still opening would otherwise leak. */
   private void awaitLoader() {
     boolean interrupted = Thread.interrupted();
     while (loader.isAlive()) {

@@ -97,7 +97,6 @@ final class InvitedNodesPort {
     return new IOException("the coordinator's gateway is not open");
   }
 
-  /** Completed with the port when the gateway is open. */
   CompletableFuture<Integer> bound() {
     return bound.copy();
   }

@@ -46,7 +46,6 @@ public final class JoinCheck {
 
   private boolean entered;
 
-  /** Receives the findings as they are made. */
   public interface Listener {
     void report(boolean ok, String what, String found);
   }

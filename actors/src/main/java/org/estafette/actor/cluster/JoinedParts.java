@@ -114,7 +114,6 @@ final class JoinedParts {
   /**
    * Uses the coordinator's configuration, with this node's own settings on top. This may take long.
    *
-   * @param source the run's files
    * @param ownDriver whether the node runs a media driver, which takes memory
    */
   static RunParts open(
@@ -145,11 +144,7 @@ final class JoinedParts {
     }
   }
 
-  /**
-   * For {@code doctor}: what a join with these settings would use, fetch or miss.
-   *
-   * @param source as for {@link #open}
-   */
+  /** For {@code doctor}: what a join with these settings would use, fetch or miss. */
   static List<FileSurvey.Finding> survey(
       RunDescription run, WorkerRole.Plan plan, FileSource source) {
     try {
@@ -222,7 +217,7 @@ final class JoinedParts {
     }
   }
 
-  /** Before the model is fetched, which may take an hour. */
+  /** Checks the engine before the model is fetched, which may take an hour. */
   private static void checkEngine(RunConfig config) {
     EngineChoice choice = EngineChoice.of(config);
     if (choice.want() != EngineChoice.Want.REQUIRED) {

@@ -38,13 +38,13 @@ public final class JoinedRun implements AutoCloseable {
 
   private @Nullable RunParts kept;
 
-  /** Those of the newest attempt, whose isolation outlasts it. */
+  /** The faults of the newest attempt, since an injected isolation outlasts the attempt. */
   private volatile @Nullable Faults faults;
 
-  /** That of the newest attempt, since parts that are kept outlive the connection of theirs. */
+  /** The newest attempt's source of files, since kept parts outlive their own connection. */
   private volatile @Nullable FileSource source;
 
-  /** Of the coordinator's files, which may have been changed before a resume; null if unknown. */
+  /** The version of the coordinator's files, which a resume may change; null if unknown. */
   private @Nullable String version;
 
   private record Faults(long run, NodeFaults active) {}
@@ -59,11 +59,7 @@ public final class JoinedRun implements AutoCloseable {
     return new JoinedRun(false, true);
   }
 
-  /**
-   * For a node that joins again.
-   *
-   * @param anyRun whether it may then join another run
-   */
+  /** For a node that joins again, and with {@code anyRun} may then join another run. */
   static JoinedRun repeatedly(boolean anyRun) {
     return new JoinedRun(true, anyRun);
   }
@@ -72,7 +68,6 @@ public final class JoinedRun implements AutoCloseable {
    * The parts for a run: those of the last attempt if run, configuration and files are the same,
    * otherwise new ones. The caller closes them either way.
    *
-   * @param files the run's
    * @throws JoinException if it is not this node's run
    */
   synchronized RunParts parts(
@@ -104,7 +99,7 @@ public final class JoinedRun implements AutoCloseable {
     return Objects.requireNonNull(source).open(name, from);
   }
 
-  /** Without the comments, which a resume adds. */
+  /** The configuration's values, without the comments that a resume adds. */
   private static Settings values(RunDescription run) {
     return ConfigReader.sent(run.config());
   }
@@ -185,7 +180,6 @@ public final class JoinedRun implements AutoCloseable {
     }
   }
 
-  /** Whether the node has found a run. */
   boolean found() {
     return run != null;
   }
@@ -197,7 +191,6 @@ public final class JoinedRun implements AutoCloseable {
     }
   }
 
-  /** The node takes part again. */
   void back() {
     lostAt = null;
   }

@@ -154,8 +154,6 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     return why == null ? this : fail(why);
   }
 
-  // The run.
-
   private Behavior<NodeMessage> onServers(NodeMessage.Servers m) {
     reachable = m.reachable();
     ActorRef<ServerMessage> known = server;
@@ -320,8 +318,6 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     workers.start(getContext(), plan, m.parts(), route);
     return this;
   }
-
-  // Shutdown.
 
   /** Workers end by themselves, because a script may still have work to do after its loop. */
   private Behavior<NodeMessage> onRunOver(String reason) {

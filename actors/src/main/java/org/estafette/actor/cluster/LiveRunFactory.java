@@ -16,12 +16,7 @@ import org.estafette.training.run.PausableClock;
 public final class LiveRunFactory {
   private LiveRunFactory() {}
 
-  /**
-   * Replays the run's earlier metrics, then subscribes to the monitor.
-   *
-   * @param workers expected number of workers
-   * @param result of the run; a failure is shown in the status
-   */
+  /** Replays the run's earlier metrics, then subscribes to the monitor. */
   public static LiveRun begin(
       long run,
       RunConfig config,

@@ -9,16 +9,10 @@ import org.estafette.platform.Platform;
 import org.estafette.training.record.summary.MachineInfo;
 import org.estafette.training.run.RunParts;
 
-/** Describes this machine to the run. */
 public final class LocalFacts {
   private LocalFacts() {}
 
-  /**
-   * The facts of a node whose workers are about to start.
-   *
-   * @param route how its tensors travel, for example "TLS"
-   * @param ownData whether it trains on data of its own
-   */
+  /** The facts of a node whose workers are about to start. */
   static NodeFacts of(RunParts parts, String route, boolean ownData) {
     NodeFacts facts =
         new NodeFacts(

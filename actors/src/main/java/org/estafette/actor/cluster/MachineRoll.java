@@ -123,12 +123,7 @@ final class MachineRoll {
     return caution;
   }
 
-  /**
-   * Notes what the guests do.
-   *
-   * @param guests the ids that they have shown, by their keys
-   * @param hosts the keys of the run's hosts
-   */
+  /** Records the guests' activity. {@code guests} maps their keys to the ids that they showed. */
   synchronized void update(
       Map<String, String> guests, List<WorkerStatus> workers, List<String> hosts) {
     List<String> now = new ArrayList<>();

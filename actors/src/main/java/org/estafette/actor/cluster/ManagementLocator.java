@@ -26,7 +26,6 @@ final class ManagementLocator {
 
   sealed interface Message {}
 
-  /** Asks for the URL. */
   record Locate(ActorRef<Message> replyTo) implements Message, ControlMessage {}
 
   /**
@@ -40,7 +39,6 @@ final class ManagementLocator {
   /** Actors that know the URL and can be reached. */
   private record Announcers(Receptionist.Listing listing) implements Message {}
 
-  /** Announces this node's management. */
   static void announce(ActorSystem<?> system, String url) {
     String host = host(system);
     Behavior<Message> announcer =

@@ -17,15 +17,12 @@ final class MemberLimit {
   /** A node that was admitted so long ago is in the cluster, or will not come. */
   private static final long ENTRY_NANOS = 30_000_000_000L;
 
-  /**
-   * So many share a direct exchange's slices; a further one would spare the coordinator's line
-   * less.
-   */
+  /** At most this many own slices of the direct exchange, so further members would save little. */
   private static final int MOST = 32;
 
   private final boolean applies;
 
-  /** With the coordinator. Twelve that joined at once kept two cores busy for a minute. */
+  /** The limit, which counts the coordinator. Twelve joins at once kept two cores busy a minute. */
   private final int most;
 
   private final LongSupplier members;

@@ -135,10 +135,7 @@ final class MemberRoute {
     }
   }
 
-  /**
-   * @param direct why the direct route fails
-   * @param tls why the other does
-   */
+  /** The failure of a node with neither route; the arguments say why each one fails. */
   static JoinException noRoute(String direct, String tls) {
     return JoinException.temporary(
         direct.equals(FORCED)

@@ -178,12 +178,10 @@ public final class Node implements JoinedNode {
     return system;
   }
 
-  /** Where other nodes join: {@code host:port}. */
   public String address() {
     return NodeActorSystem.address(system);
   }
 
-  /** Whether this node is up in a cluster. */
   public boolean isMember() {
     return Cluster.get(system).selfMember().status() == MemberStatus.up();
   }
@@ -207,17 +205,12 @@ public final class Node implements JoinedNode {
     result.completeExceptionally(why);
   }
 
-  /** Asks the roles to end; {@link #result} follows. */
   @Override
   public void stop(RunEnd end) {
     roles.forEach(role -> role.stop(end));
   }
 
-  /**
-   * Reports that a worker's process has died, before the cluster notices.
-   *
-   * @param status its exit status
-   */
+  /** Reports that a worker's process has died, before the cluster notices. */
   public void died(String key, int status) {
     roles.forEach(role -> role.workerDied(key, status));
     down(WorkerRole.clusterRole(key));

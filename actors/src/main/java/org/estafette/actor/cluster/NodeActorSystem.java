@@ -47,7 +47,6 @@ import scala.concurrent.ExecutionContextExecutor;
 
 /** Starts, queries and terminates a node's actor system. */
 public final class NodeActorSystem {
-  /** Name of every node's actor system. */
   static final String NAME = "estafette";
 
   /**
@@ -251,12 +250,10 @@ public final class NodeActorSystem {
     }
   }
 
-  /** Where a member takes control messages. */
   static HostPort address(Member member) {
     return new HostPort(member.address().host().get(), (Integer) member.address().port().get());
   }
 
-  /** This node's {@code host:port}. */
   static String address(ActorSystem<?> system) {
     return Cluster.get(system).selfMember().address().hostPort().replaceFirst("^[^@]*@", "");
   }
@@ -270,7 +267,6 @@ public final class NodeActorSystem {
     return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false);
   }
 
-  /** Makes this node the first member of a new cluster. */
   static void formCluster(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(new JoinSeedNodes(List.of(cluster.selfMember().address())));

@@ -11,11 +11,6 @@ final class NodeActors {
   private int running;
   private @Nullable Throwable failure;
 
-  /**
-   * Starts them all.
-   *
-   * @param route how the node's tensors travel
-   */
   void start(ActorContext<?> context, WorkerRole.Plan plan, NodeResources open, String route) {
     work = open.work();
     running = work.start(context, plan, open.run(), open.port(), work.facts(route));
@@ -32,7 +27,7 @@ final class NodeActors {
     }
   }
 
-  /** One of them has ended. They do so by themselves when the run is over. */
+  /** Records that an actor has ended, as each does by itself when the run is over. */
   void ended(Terminated actor) {
     if (actor instanceof ChildFailed failed) {
       failure = failed.cause();

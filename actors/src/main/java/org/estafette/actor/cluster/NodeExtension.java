@@ -89,17 +89,11 @@ public interface NodeExtension {
     return Optional.empty();
   }
 
-  /** Starts the hosts that the coordinator has itself. */
   default void startHosts(Local local) {}
 
-  /** Starts what serves the run's hosts. */
   default void serve(Serving serving) {}
 
-  /**
-   * Gives a worker another server than the run's.
-   *
-   * @param local whether it lives in the coordinator's JVM
-   */
+  /** Gives a worker another server than the run's; {@code local} means in the coordinator's JVM. */
   default WorkerSetup place(WorkerSetup worker, boolean local) {
     return worker;
   }

@@ -14,7 +14,6 @@ import org.estafette.channel.Endpoint;
 import org.estafette.training.monitor.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
-/** Readiness checks and gauges of a node. */
 final class NodeHealthChecks implements NodeHealth, NodeGauges {
   private final ActorSystem<?> system;
   private final Supplier<@Nullable NodeResources> parts;

@@ -52,11 +52,7 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
         });
   }
 
-  /**
-   * Opens the port for a node's work, which is closed if that fails.
-   *
-   * @param ports makes the port from its name and its faults
-   */
+  /** Opens the port for a node's work, and closes the work if that fails. */
   static NodeResources withPort(
       long run,
       WorkerRole.Plan plan,

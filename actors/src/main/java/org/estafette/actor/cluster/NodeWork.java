@@ -25,11 +25,7 @@ public interface NodeWork extends AutoCloseable {
 
   PortPlan portPlan();
 
-  /**
-   * What the run is told about this machine.
-   *
-   * @param route how its tensors travel
-   */
+  /** What the run is told about this machine, whose tensors travel by that route. */
   NodeFacts facts(String route);
 
   /**

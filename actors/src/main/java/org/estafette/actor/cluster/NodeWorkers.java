@@ -26,11 +26,7 @@ final class NodeWorkers implements NodeWork {
   private final boolean asked;
   private final List<ActorRef<WorkerMessage>> workers = new ArrayList<>();
 
-  /**
-   * As many as the parts were placed for.
-   *
-   * @param asked whether the run asks its nodes to validate
-   */
+  /** Has as many workers as the parts were placed for; {@code asked} if they must validate. */
   NodeWorkers(RunParts parts, boolean asked) {
     this(parts, new TrainingThreads(), parts.threads().workers(), asked);
   }

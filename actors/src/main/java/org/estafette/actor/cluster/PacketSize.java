@@ -84,7 +84,6 @@ record PacketSize(int bytes, String note) {
     return new PacketSize(0, "UDP packets to the coordinator at " + there + " get no answer");
   }
 
-  /** The route, for the user. */
   String describe(RunDescription run) {
     return "UDP to "
         + run.server().udp()

@@ -445,7 +445,6 @@ public final class RejoinLoop implements AutoCloseable {
     }
   }
 
-  /** Calls {@link #leave}; {@link #run} returns soon after. */
   @Override
   public void close() {
     leave();

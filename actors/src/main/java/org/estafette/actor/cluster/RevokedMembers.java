@@ -24,7 +24,6 @@ final class RevokedMembers {
 
   private RevokedMembers() {}
 
-  /** The Akka role of a member that came with this invitation. */
   static String clusterRole(String invitation) {
     return PREFIX + invitation;
   }

@@ -36,10 +36,8 @@ abstract class Role {
   /** An actor that the guardian watches has ended. Called on the guardian's thread. */
   void terminated(Terminated actor) {}
 
-  /** See {@link Node#died}. */
   void workerDied(String key, int status) {}
 
-  /** See {@link Node#stop}. */
   void stop(RunEnd end) {}
 
   /**

@@ -43,7 +43,6 @@ final class RouteChoice implements AutoCloseable {
   private @Nullable Dialer dialer;
   private @Nullable NodeKeys keys;
 
-  /** A way to take part. */
   sealed interface Way {}
 
   /** In the cluster. */
@@ -55,7 +54,6 @@ final class RouteChoice implements AutoCloseable {
    * @param reason continues a sentence after "because"
    */
   record AsGuest(Dialer dialer, String reason) implements Way {
-    /** The route, for the user. */
     String describe() {
       return "TLS through " + dialer.address() + ", because " + reason;
     }

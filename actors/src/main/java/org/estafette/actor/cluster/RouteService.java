@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * packets, and opens the gateway if either fails.
  */
 final class RouteService {
-  /** Name of the actor below the guardian. */
   static final String NAME = "routes";
 
   /** How long a probe between members waits for its first answer. */
@@ -59,7 +58,6 @@ final class RouteService {
   /** The longest term for the member's streams, or why it can have none. */
   record Reserved(int term, @Nullable String refusal) implements ControlMessage {}
 
-  /** Asks for an invitation. */
   record OpenGateway(ActorRef<GatewayOpened> replyTo) implements Request, ControlMessage {}
 
   /** The text of an invitation, or why there is none. */

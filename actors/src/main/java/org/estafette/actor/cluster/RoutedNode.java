@@ -17,7 +17,7 @@ final class RoutedNode implements JoinedNode {
     /**
      * Starts the next attempt. It may block, and can be interrupted.
      *
-     * @throws RuntimeException with which the node ends, if there is no other route
+     * @throws RuntimeException if there is no other route; the node ends with it
      */
     Attempt after(RuntimeException failure);
   }

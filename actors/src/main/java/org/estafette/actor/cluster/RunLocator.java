@@ -13,6 +13,6 @@ public interface RunLocator {
    */
   Optional<Invitation> next(boolean ended) throws InterruptedException;
 
-  /** Whether the last invitation leads nowhere by now. Another thread asks once a second. */
+  /** Whether the last invitation leads nowhere by now. Another thread polls this. */
   boolean hasMoved();
 }

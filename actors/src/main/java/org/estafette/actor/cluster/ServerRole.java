@@ -90,9 +90,7 @@ final class ServerRole extends Role {
   /**
    * Checks the settings and opens the tensor port.
    *
-   * @param name of the tensor channel
    * @param driver directory of a shared media driver; null to start one
-   * @param plan how the port spends memory
    */
   ServerRole(
       long run,
@@ -140,7 +138,7 @@ final class ServerRole extends Role {
     return checkpoints.folder().toAbsolutePath().resolveSibling("");
   }
 
-  /** Before the server can be found, because a node asks for the files next. */
+  /** Serves the files before the server can be found, because a node asks for them next. */
   @Override
   void spawn(ActorContext<Runnable> guardian) {
     FileActor.spawn(guardian, files);

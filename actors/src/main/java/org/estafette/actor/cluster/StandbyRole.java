@@ -62,8 +62,6 @@ public final class StandbyRole extends Role {
   /**
    * What the node needs from the start.
    *
-   * @param run number of the run
-   * @param checkpoints of the run's folder
    * @param join comma-separated {@code host:port} of cluster nodes; empty to form a new cluster
    * @param port for control messages, 0 for a free one
    * @param driver directory of a shared media driver; null to start one
@@ -85,7 +83,6 @@ public final class StandbyRole extends Role {
     /**
      * Called before the server starts here.
      *
-     * @param generation claimed for it
      * @throws IOException if the run's folder cannot be read or written; the node then ends
      */
     TakeoverState succeed(long generation) throws IOException;
@@ -97,21 +94,14 @@ public final class StandbyRole extends Role {
   /**
    * What a server resumes with.
    *
-   * @param monitor of the run, with the counts of its earlier part
+   * @param monitor has the counts of the run's earlier part
    * @param resume state of the newest checkpoint; null if there is none
-   * @param origin name and folder of the run
    * @param position the previous server's last position
    */
   public record TakeoverState(
       RunMonitor monitor, @Nullable ServerState resume, Origin origin, ResumePosition position) {}
 
-  /**
-   * The server runs at this node.
-   *
-   * @param generation of the server
-   * @param view status of the run
-   * @param control commands to the run
-   */
+  /** The run whose server this node has taken over. */
   public record TakenOver(long generation, RunMonitor monitor, RunView view, RunControl control) {}
 
   private StandbyRole(Plan plan, ServerRole server) {
@@ -236,7 +226,6 @@ public final class StandbyRole extends Role {
     server.startServices(guardian, hosted, position);
   }
 
-  /** Completed when the server runs at this node. */
   public CompletableFuture<TakenOver> takenOver() {
     return takenOver.copy();
   }

@@ -54,7 +54,6 @@ public final class WorkerRole extends Role {
    * How a node joins.
    *
    * @param overrides node-local settings, for example {@code data.path}
-   * @param notices receives messages for the user
    * @param joined what it keeps from one attempt to join to the next
    */
   public record Plan(
@@ -113,7 +112,6 @@ public final class WorkerRole extends Role {
       return Request.of(overrides).resolve();
     }
 
-    /** A copy with different overrides. */
     Plan with(Settings others) {
       return at(access.host(), others);
     }
@@ -216,7 +214,6 @@ public final class WorkerRole extends Role {
     }
   }
 
-  /** The Akka role that identifies the node with this key. */
   static String clusterRole(String key) {
     return NodeNames.KEY_ROLE + key;
   }
@@ -327,7 +324,6 @@ public final class WorkerRole extends Role {
     return opening != null;
   }
 
-  /** The run is over, for this reason. */
   void over(String reason) {
     result.complete(new RunResult(RunEnd.parse(reason), null, ""));
   }

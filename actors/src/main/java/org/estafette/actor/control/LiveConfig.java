@@ -39,15 +39,11 @@ public final class LiveConfig {
   }
 
   /**
-   * Which intervals a change has affected.
-   *
-   * @param checkpoints whether the time between two checkpoints has changed
-   * @param validations whether the tokens between two validations have changed
-   * @param tokens whether the run's length was set
+   * Which settings a change has affected: the intervals of checkpoints and validations, or the
+   * run's length.
    */
   public record Intervals(boolean checkpoints, boolean validations, boolean tokens) {}
 
-  /** Tokens between two validations. */
   public long validationTokens() {
     return validationTokens(config);
   }

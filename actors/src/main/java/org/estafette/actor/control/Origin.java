@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Name, origin and folder of a run.
  *
- * @param name of its folder
- * @param release version of Estafette
  * @param past replays the metrics that a resumed run had recorded up to its checkpoint
  * @param resumed the checkpoint that it was resumed from; null for a new run
  * @param configWriter writes the effective configuration, so that the run can be resumed with it
@@ -24,12 +22,10 @@ public record Origin(
     RunStatus.@Nullable CheckpointStatus resumed,
     ConfigWriter configWriter,
     @Nullable Path folder) {
-  /** For a new run. */
   public Origin(String name, String release, ConfigWriter configWriter) {
     this(name, release, to -> {}, null, configWriter, null);
   }
 
-  /** A copy with the given run folder. */
   public Origin at(Path runFolder) {
     return new Origin(name, release, past, resumed, configWriter, runFolder);
   }
@@ -44,7 +40,6 @@ public record Origin(
     return new Origin(name, "", hocon -> {});
   }
 
-  /** Writes a configuration to the run's folder. */
   @FunctionalInterface
   public interface ConfigWriter {
     /**

@@ -26,7 +26,6 @@ public final class PausableTimers<M> {
     this.clock = clock;
   }
 
-  /** Starts a timer, or restarts it. */
   public void start(Object key, M message, double seconds) {
     pending.put(key, new Pending<>(message, clock.getAsDouble() + seconds));
     if (!paused) {
@@ -53,7 +52,6 @@ public final class PausableTimers<M> {
     pending.remove(key);
   }
 
-  /** Stops the timers and the clock. */
   public void pause() {
     if (!paused) {
       paused = true;

@@ -93,7 +93,6 @@ public final class PauseController {
     }
   }
 
-  /** A worker has reported that it has paused. */
   public void workerPaused(ServerMessage.WorkerPaused m, @Nullable RegisteredWorker worker) {
     if (worker == null || worker.incarnation() != m.incarnation()) {
       return;

@@ -15,10 +15,8 @@ import org.estafette.training.run.RunExtension;
 /**
  * A worker that takes part in the run.
  *
- * @param id its slot
  * @param key identifies it across restarts: a replacement with the same key gets the same slot
  * @param incarnation counts the workers that have had this slot
- * @param actor receives its control messages
  * @param endpoint receives its tensors
  */
 public record RegisteredWorker(
@@ -43,12 +41,10 @@ public record RegisteredWorker(
         : OptionalInt.empty();
   }
 
-  /** Whether the key is one that the run gives to the workers that it starts itself. */
   public static boolean startedByRun(String key) {
     return numberInRun(key).isPresent();
   }
 
-  /** Whether it is reached through the gateway. */
   public boolean guest() {
     return endpoint.guest() != 0;
   }

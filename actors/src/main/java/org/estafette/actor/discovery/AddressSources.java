@@ -16,7 +16,6 @@ public final class AddressSources {
   private AddressSources() {}
 
   /**
-   * @param text the value
    * @param akka configuration of this node, whose {@code akka} section may have settings for DNS
    * @throws ConfigException if it has none of the valid forms
    */
@@ -57,7 +56,6 @@ public final class AddressSources {
     return "\"" + one.strip() + "\" is not an address";
   }
 
-  /** A fixed list of addresses. */
   private record SeedList(String text, List<HostPort> addresses) implements AddressSource {
     @Override
     public List<HostPort> lookUp() {

@@ -23,9 +23,6 @@ final class AkkaDiscovery implements AutoCloseable {
   private final ActorSystem system;
   private final ServiceDiscovery discovery;
 
-  /**
-   * @param node configuration of the node, whose {@code akka} section is used
-   */
   AkkaDiscovery(Config node) {
     Config always =
         ConfigFactory.parseMap(

@@ -13,13 +13,10 @@ import org.estafette.training.security.TlsProbe;
  * handshake can be checked.
  */
 final class ArteryDetector {
-  /** What listens at the port. */
   enum Protocol {
-    /** Artery over TCP. */
     PLAIN,
     /** TLS; only a node with the keys can tell what is behind it. */
     TLS,
-    /** Anything else. */
     OTHER,
     /** Nothing has answered in time, as happens while a process is busy or paused. */
     UNKNOWN

@@ -33,9 +33,6 @@ final class DnsLookup implements AddressSource {
     this.node = node;
   }
 
-  /**
-   * @throws ConfigException if the text has another form
-   */
   static DnsLookup of(String text, Config node) {
     Matcher m = FORM.matcher(text);
     int port = m.matches() && m.group(2) != null ? Integer.parseInt(m.group(2)) : 0;

@@ -7,12 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The address of a node.
- *
- * @param host name or IP address; IPv6 without brackets, in the form of {@link #canonical}
- * @param port 1 … 65535
- */
+/** The address of a node. An IPv6 host has no brackets, and is in {@link #canonical} form. */
 public record HostPort(String host, int port) implements Comparable<HostPort> {
   /** Used for addresses without a port. */
   public static final int DEFAULT_PORT = 25520;
@@ -20,9 +15,6 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
   private static final Pattern FORM =
       Pattern.compile("(?:\\[([0-9a-fA-F:]+)]|([A-Za-z0-9._-]+)):([0-9]{1,5})");
 
-  /**
-   * @throws IllegalArgumentException if the port is out of range
-   */
   public HostPort {
     if (port < 1 || port > 65535) {
       throw new IllegalArgumentException("port=" + port + " (expected 1 … 65535)");
@@ -79,7 +71,6 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
     return text.toString();
   }
 
-  /** Parses {@code HOST:PORT}; empty if the text has another form. */
   public static Optional<HostPort> parse(String text) {
     Matcher m = FORM.matcher(text);
     if (!m.matches()) {

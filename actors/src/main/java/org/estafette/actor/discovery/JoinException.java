@@ -10,17 +10,14 @@ public final class JoinException extends RuntimeException {
     this.permanent = permanent;
   }
 
-  /** For a failure that may be temporary. */
   public static JoinException temporary(String message) {
     return new JoinException(message, false);
   }
 
-  /** For a failure that will not go away until somebody changes something. */
   public static JoinException permanent(String message) {
     return new JoinException(message, true);
   }
 
-  /** Whether a retry would fail in the same way. */
   public boolean isPermanent() {
     return permanent;
   }

@@ -35,7 +35,6 @@ import org.estafette.training.text.Json;
  * <p>Akka's discovery for Kubernetes speaks only TLS 1.2, which an API server may refuse.
  */
 final class KubernetesLookup implements AddressSource {
-  /** Name of a pod's port for control messages. */
   static final String PORT = "control";
 
   /** Where Kubernetes mounts a pod's service account. */

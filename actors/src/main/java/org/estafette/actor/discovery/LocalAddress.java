@@ -9,7 +9,6 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 
-/** Finds out the addresses of this machine. */
 public final class LocalAddress {
   private LocalAddress() {}
 
@@ -46,7 +45,6 @@ public final class LocalAddress {
     }
   }
 
-  /** Whether a name or an address stands for this machine. */
   public static boolean isOwn(String host) {
     try {
       return isOwn(InetAddress.getByName(host));
@@ -55,7 +53,6 @@ public final class LocalAddress {
     }
   }
 
-  /** Whether an address belongs to this machine. */
   static boolean isOwn(InetAddress address) {
     try {
       return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;

@@ -41,11 +41,7 @@ public final class MulticastDns implements AutoCloseable {
   private long askedAt;
   private boolean closed;
 
-  /**
-   * Opens nothing yet.
-   *
-   * @param name of the gateway, one label
-   */
+  /** Opens nothing yet. The gateway's name must be one DNS label. */
   public MulticastDns(String name) {
     this.name = name;
   }

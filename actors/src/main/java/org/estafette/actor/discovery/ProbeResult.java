@@ -1,27 +1,14 @@
 package org.estafette.actor.discovery;
 
-/**
- * The result of checking an address.
- *
- * @param kind of the result
- * @param seen what was seen
- * @param expected what was expected; empty if there is no problem
- * @param remedy what to do; empty if there is no problem
- */
+/** The result of checking an address. {@code expected} and {@code remedy} are empty if it is OK. */
 public record ProbeResult(Kind kind, String seen, String expected, String remedy) {
-  /** Kinds of results. */
   public enum Kind {
     /** A node answers there. */
     OK,
-    /** The name does not resolve. */
     UNRESOLVED,
-    /** Connections are refused: nothing listens there. */
     REFUSED,
-    /** Connections time out. */
     SILENT,
-    /** There is no route to the machine. */
     NO_ROUTE,
-    /** Another program listens there. */
     NOT_A_NODE,
     /** The node uses TLS, but this one does not. */
     TLS_THERE,
@@ -31,11 +18,9 @@ public record ProbeResult(Kind kind, String seen, String expected, String remedy
     LOOPBACK_HERE,
     /** The node advertises another address than the one at which it was reached. */
     OTHER_ADDRESS,
-    /** It listens, but does not answer. */
     NO_ANSWER
   }
 
-  /** A check that has passed. */
   static ProbeResult ok(String seen) {
     return new ProbeResult(Kind.OK, seen, "", "");
   }
@@ -51,12 +36,10 @@ public record ProbeResult(Kind kind, String seen, String expected, String remedy
             + " its nodes");
   }
 
-  /** Whether there is no problem. */
   public boolean isOk() {
     return kind == Kind.OK;
   }
 
-  /** The result as one sentence. */
   public String sentence() {
     return seen
         + (expected.isEmpty() ? "" : " (expected " + expected + ")")

@@ -82,7 +82,6 @@ final class ControlCodec {
         : Stream.of(type);
   }
 
-  /** The names of its messages. */
   Set<String> names() {
     return byName.keySet();
   }
@@ -133,7 +132,6 @@ final class ControlCodec {
     return new Envelope(worker, message);
   }
 
-  /** A record as CBOR. */
   static byte[] toCbor(Object record) {
     try {
       return CBOR.writeValueAsBytes(record);

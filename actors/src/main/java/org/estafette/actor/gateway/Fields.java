@@ -18,7 +18,6 @@ final class Fields {
 
   private Fields() {}
 
-  /** One component of a record. */
   record Field(String name, boolean nullable, Method accessor) {
     private static Field of(RecordComponent c) {
       return new Field(

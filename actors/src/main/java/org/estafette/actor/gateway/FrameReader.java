@@ -30,7 +30,6 @@ final class FrameReader {
   private final Receiver receiver;
   private final CRC32C checksum = new CRC32C();
 
-  /** Takes the frames of a link. */
   @FunctionalInterface
   public interface Receiver {
     /**

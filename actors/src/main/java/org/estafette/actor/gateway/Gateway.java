@@ -81,7 +81,6 @@ public final class Gateway implements AutoCloseable {
    * @param server the run's actor, once it has started
    * @param hosts takes the messages of the guests' hosts
    * @param valid whether the invitation with this id still holds
-   * @param tick see {@link #TICK}
    */
   public Gateway(
       ActorSystem<?> system,
@@ -100,12 +99,10 @@ public final class Gateway implements AutoCloseable {
     this.tick = tick;
   }
 
-  /** Sets who is told when a guest falls silent, and what becomes of it. */
   public void onReachability(Consumer<String> listener) {
     reachability = listener;
   }
 
-  /** Answers {@link #DESCRIBE}. */
   public byte[] describe() {
     return ControlCodec.toCbor(run);
   }
@@ -237,7 +234,6 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  /** Guests that are connected. */
   public int guests() {
     return sessions.size();
   }

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * or they would never learn that they cannot join. So fields may be added if they can be null, but
  * never changed or removed.
  *
- * @param name of the machine
  * @param hash of the secret that it wants to pair; empty if it is paired
  * @param former the secret that it gives up with that; empty for none
  * @param skipped the number of a run that it does not join for now; 0 for none
@@ -27,24 +26,17 @@ public record Greeting(
   /** The call, which only the port for paired machines has. */
   public static final String CALL = "greet";
 
-  /**
-   * @param run its number
-   * @param name under which the coordinator lists the machine
-   * @param caution for the machine's screen; null for none
-   */
+  /** The run's number, the machine's name there, and a caution for its screen or null. */
   public record Answer(long run, String name, @Nullable String caution) {
-    /** For the gateway. */
     public byte[] bytes() {
       return ControlCodec.toCbor(this);
     }
   }
 
-  /** At the machine. */
   public Answer send(Dialer dialer) throws IOException {
     return ControlCodec.fromCbor(dialer.call(CALL, ControlCodec.toCbor(this)), Answer.class);
   }
 
-  /** At the gateway. */
   public static Greeting read(byte[] request) throws IOException {
     return ControlCodec.fromCbor(request, Greeting.class);
   }

@@ -14,7 +14,6 @@ import org.estafette.channel.Endpoint;
  * coordinator, and the guest can speak only under the numbers that these were given. Thread-safe.
  */
 final class GuestHosts {
-  /** Hosts of one guest. */
   static final int MAX_HOSTS = 16;
 
   private final GuestSession.Host gateway;
@@ -74,7 +73,6 @@ final class GuestHosts {
     return true;
   }
 
-  /** Whether that is the number of one of these hosts. */
   synchronized boolean has(int number) {
     return number > 0 && hosts.values().stream().anyMatch(h -> h.number == number);
   }
@@ -92,7 +90,6 @@ final class GuestHosts {
     return true;
   }
 
-  /** A host's actor has stopped at the guest. */
   synchronized void ended(int id) {
     Entry host = hosts.remove(id);
     if (host != null) {
@@ -100,7 +97,6 @@ final class GuestHosts {
     }
   }
 
-  /** The link has ended. */
   synchronized void lost(String why) {
     for (Entry host : hosts.values()) {
       gateway.tell(new HostMessage.HostLeft(host.number, why));

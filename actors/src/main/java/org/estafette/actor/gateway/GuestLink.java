@@ -76,7 +76,6 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     /** The link has ended, and the guest dials again. */
     void lost(String why);
 
-    /** There is a link again. */
     void back();
 
     /** A line that says why there still is none. */

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * workers. {@link GuestHosts} does the same for its hosts.
  */
 final class GuestSession implements SocketLink.Side {
-  /** Workers of one guest. */
   static final int MAX_WORKERS = 256;
 
   private static final int FRAMES_PER_WORKER = 16;
@@ -53,25 +52,20 @@ final class GuestSession implements SocketLink.Side {
   private boolean unreachable;
   private boolean failureReported;
 
-  /** What a session needs from its gateway. */
   interface Host {
     long run();
 
     TensorPort port();
 
-    /** Sends a message to the run's actor. */
     void tell(ServerMessage message);
 
-    /** Sends a message to the coordinator's end of the hosts. */
     void tell(HostMessage.ToCoordinator message);
 
     /** Starts an actor that stands in for the host with that key. */
     ActorRef<Object> spawn(Behavior<Object> behavior, String key);
 
-    /** A guest has fallen silent, or is no longer so. */
     void reachability(String text);
 
-    /** Whether that invitation still holds. */
     boolean valid(String invitation);
 
     /**
@@ -81,20 +75,14 @@ final class GuestSession implements SocketLink.Side {
      */
     LinkMessage.@Nullable Refused claim(String key, String invitation);
 
-    /**
-     * Starts a stand-in.
-     *
-     * @return null if the run has no room for another worker
-     */
+    /** Starts a stand-in; null if the run has no room for another worker. */
     @Nullable StandIn standIn(String key, BiConsumer<StandIn, WorkerMessage> forward);
 
-    /** A stand-in has been stopped. */
     void stopped();
   }
 
   /**
-   * @param hello with which the guest has opened the link
-   * @param invitation id of the one that it has shown
+   * @param invitation the id of the invitation that the guest has shown
    */
   GuestSession(
       Host host,
@@ -189,8 +177,6 @@ final class GuestSession implements SocketLink.Side {
   static String revoked(String invitation) {
     return "invitation " + invitation + " has expired or was revoked";
   }
-
-  // From the guest.
 
   @Override
   public synchronized void received(Envelope envelope) throws ProtocolException {
@@ -301,8 +287,6 @@ final class GuestSession implements SocketLink.Side {
     return to == null ? null : to.endpoint();
   }
 
-  // To the guest.
-
   private synchronized void forward(int worker, StandIn from, WorkerMessage message) {
     if (standIns.get(worker) != from) {
       return;
@@ -330,8 +314,6 @@ final class GuestSession implements SocketLink.Side {
         m.generation(),
         m.live().stream().map(a -> new LinkMessage.Peer(a.slot(), a.incarnation())).toList());
   }
-
-  // The end.
 
   private synchronized void ended(String why) {
     if (unreachable && !over) {

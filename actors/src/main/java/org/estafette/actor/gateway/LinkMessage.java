@@ -9,10 +9,8 @@ import org.estafette.actor.protocol.WorkerMessage;
 
 /** The control messages that only a guest and the gateway exchange. */
 sealed interface LinkMessage {
-  /** From a guest to the gateway. */
   sealed interface FromGuest extends LinkMessage {}
 
-  /** From the gateway to a guest. */
   sealed interface FromGateway extends LinkMessage {}
 
   /** Its receiver closes the link. */
@@ -55,7 +53,6 @@ sealed interface LinkMessage {
   /** {@link WorkerMessage.LiveWorkers} without the addresses. */
   record Peers(long generation, List<Peer> live) implements FromGateway {}
 
-  /** A live worker. */
   record Peer(int slot, int incarnation) {}
 
   /** The machines whose gateways take over if this one dies. */
@@ -64,6 +61,5 @@ sealed interface LinkMessage {
   /** The run has ended; also for a guest that has no workers yet. */
   record Ended(String reason) implements FromGateway, Last {}
 
-  /** The guest leaves on purpose. */
   record Leaving() implements FromGuest, Last {}
 }

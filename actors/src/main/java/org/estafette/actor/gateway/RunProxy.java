@@ -51,7 +51,6 @@ final class RunProxy implements SocketLink.Side {
   private final Map<ActorRef<HostMessage.ToHost>, Integer> hosts = new HashMap<>();
   private int lastNumber;
 
-  /** What a proxy needs from the guest. */
   interface Owner {
     RunDescription run();
 
@@ -68,9 +67,6 @@ final class RunProxy implements SocketLink.Side {
 
   private record LinkEnded() {}
 
-  /**
-   * @param name of the actor, unique in its system
-   */
   RunProxy(
       ActorSystem<?> system,
       String name,

@@ -74,13 +74,9 @@ final class SocketLink implements Tunnel {
     /** How many frames of updates may wait to be sent. */
     int maxFrames();
 
-    /** Called once in each tick. */
     default void tick() {}
   }
 
-  /**
-   * @param tick time between two heartbeats
-   */
   SocketLink(Side side, MessageSocket control, MessageSocket bulk, Duration tick) {
     this.side = side;
     this.tick = tick;
@@ -243,7 +239,6 @@ final class SocketLink implements Tunnel {
     }
   }
 
-  /** Completed with the reason why the link has ended. */
   CompletableFuture<String> ended() {
     return ended.copy();
   }

@@ -19,10 +19,6 @@ final class StandIn {
   private volatile @Nullable Sender registered;
   private volatile BiConsumer<StandIn, WorkerMessage> forward;
 
-  /**
-   * @param name of the actor, unique in its system
-   * @param forward called on the actor's thread
-   */
   StandIn(
       ActorSystem<?> system, String name, String key, BiConsumer<StandIn, WorkerMessage> forward) {
     this.key = key;

@@ -14,9 +14,6 @@ final class Callbacks implements Executor {
   private final Executor thread;
   private final Consumer<Throwable> failed;
 
-  /**
-   * @param failed is told what a listener has thrown
-   */
   Callbacks(String name, Consumer<Throwable> failed) {
     this.failed = failed;
     ThreadPoolExecutor one =

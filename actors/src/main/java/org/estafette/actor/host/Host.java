@@ -86,7 +86,6 @@ public final class Host {
     return ended.copy();
   }
 
-  /** Leaves the run on purpose. */
   public void leave() {
     actor.tell(new HostActor.Leave());
   }

@@ -21,7 +21,6 @@ import org.estafette.training.transport.PacketEnd;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
-/** The actor behind a {@link Host}. */
 final class HostActor extends AbstractBehavior<Object> {
   private static final Duration TICK = Duration.ofSeconds(2);
 

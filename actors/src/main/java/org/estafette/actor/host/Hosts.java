@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * not need that actor's thread, which may therefore wait for a host. Thread-safe.
  */
 public final class Hosts implements PacketSender {
-  /** Hosts at one time. */
   public static final int MAX_HOSTS = 256;
 
   /** Numbers that one coordinator gives out; its successor begins above them. */
@@ -71,7 +70,6 @@ public final class Hosts implements PacketSender {
    * pass them on. If a method throws, the run fails.
    */
   public interface Listener {
-    /** A host has registered, and packets reach it. */
     void joined(HostInfo host);
 
     /**
@@ -90,10 +88,8 @@ public final class Hosts implements PacketSender {
 
   /** What the run's actor hears, on any thread. */
   public interface Observer {
-    /** A fault took effect that often at a host's node. */
     default void faultReported(long id, long met) {}
 
-    /** A listener has thrown this. */
     default void failed(Throwable cause) {}
   }
 
@@ -121,8 +117,6 @@ public final class Hosts implements PacketSender {
     this.calls = new Callbacks("hosts", e -> observer().failed(e));
     this.packets = port.packets().coordinator(calls, new Receiver());
   }
-
-  // For those who use hosts.
 
   /**
    * Takes the hosts of one purpose. Until then they wait.
@@ -188,7 +182,6 @@ public final class Hosts implements PacketSender {
     hostedWorkers.add(workerKey);
   }
 
-  /** Whether hosts compute the steps of the worker with this key. */
   public synchronized boolean isHostedWorker(String workerKey) {
     return hostedWorkers.contains(workerKey);
   }
@@ -202,13 +195,7 @@ public final class Hosts implements PacketSender {
     }
   }
 
-  /**
-   * Starts a fault at a host's node, and passes it on to the host's listener.
-   *
-   * @param id its number in the run
-   * @param left remaining seconds
-   * @param seed of its plan
-   */
+  /** Starts a fault at a host's node for {@code left} seconds, and tells the host's listener. */
   public synchronized void inject(int host, long id, Fault fault, double left, long seed) {
     Entry entry = live.get(host);
     if (entry != null) {
@@ -230,13 +217,7 @@ public final class Hosts implements PacketSender {
     }
   }
 
-  // For the run's actor.
-
-  /**
-   * Starts to register hosts, with a child of the calling actor.
-   *
-   * @param generation of the run's actor, 1 for the first
-   */
+  /** Starts to register hosts, with a child of the calling actor. The first generation is 1. */
   public synchronized void begin(ActorContext<?> parent, long generation, Observer observer) {
     this.observer = observer;
     last = (int) ((generation - 1) % (Integer.MAX_VALUE / PER_GENERATION)) * PER_GENERATION;
@@ -270,8 +251,6 @@ public final class Hosts implements PacketSender {
       listeners.values().forEach(listener -> calls.execute(listener::closed));
     }
   }
-
-  // Messages of hosts.
 
   /** Takes a message that the gateway has checked, from any thread. */
   public synchronized void tell(HostMessage.ToCoordinator message) {

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 
 /** The port's end of a WebSocket. */
 final class AcceptedSocket implements MessageSocket {
-  /** Messages; a hundred guests may wait for their turn with that many each. */
+  /** Reads only four messages ahead, because a hundred guests may each hold that many. */
   private static final Attributes READ_AHEAD = Attributes.inputBuffer(4, 4);
 
   private final Connection connection;

@@ -71,7 +71,6 @@ final class Connection {
     return refused;
   }
 
-  /** True only the first time. */
   boolean takeRequest() {
     return !requested.getAndSet(true);
   }
@@ -121,12 +120,10 @@ final class Connection {
     }
   }
 
-  /** Resets it at once. */
   void abort(String reason) {
     aborted.complete(reason);
   }
 
-  /** Completed with the reason for {@link #abort}. */
   CompletableFuture<String> aborted() {
     return aborted;
   }

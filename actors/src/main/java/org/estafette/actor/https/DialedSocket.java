@@ -76,9 +76,6 @@ final class DialedSocket implements MessageSocket {
     private @Nullable ByteString arrived;
     private volatile @Nullable String ended;
 
-    /**
-     * @param refusal explains a response that opens no socket
-     */
     Receiver(Function<Response, IOException> refusal) {
       this.refusal = refusal;
     }

@@ -218,7 +218,6 @@ final class GatewayRequests implements AutoCloseable {
     }
   }
 
-  /** Ends all requests and sockets. */
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {

@@ -292,7 +292,6 @@ public final class HttpsDialer implements Dialer {
         : new NoGatewayException(message, kinds);
   }
 
-  /** Names the addresses that failed in the same way together. */
   private static String each(
       List<GatewayAddress> all, Map<GatewayAddress, DialException> failures) {
     Map<String, List<String>> byReason = new LinkedHashMap<>();

@@ -36,7 +36,6 @@ final class Refusals {
     lastReason = reason;
   }
 
-  /** Writes a line if one is due. */
   synchronized void report() {
     long now = clock.getAsLong();
     if (count == 0 || lastAddress == null || now - reported < PAUSE) {

@@ -53,9 +53,6 @@ final class Requests {
   private final TokenBucket errorLines =
       new TokenBucket(new PortLimits.Rate(1 / 60.0, 3), System.nanoTime());
 
-  /**
-   * @param invitations gives the id for a valid secret
-   */
   Requests(
       Function<String, Optional<String>> invitations,
       Connections connections,

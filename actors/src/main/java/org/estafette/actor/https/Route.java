@@ -73,7 +73,6 @@ sealed interface Route {
     }
   }
 
-  /** Returns null if the port offers no such thing. */
   static @Nullable Route parse(String method, String path) {
     Matcher found = PATH.matcher(path);
     if (!found.find()) {

@@ -18,7 +18,6 @@ final class TokenBucket {
     return tokens < 1;
   }
 
-  /** Takes a token if there is one. */
   boolean take(long now) {
     if (isEmpty(now)) {
       return false;

@@ -11,7 +11,6 @@ import java.net.BindException;
  * estafette-logback.xml.
  */
 public final class BindFailureFilter extends Filter<ILoggingEvent> {
-  /** For logback. */
   public BindFailureFilter() {}
 
   @Override

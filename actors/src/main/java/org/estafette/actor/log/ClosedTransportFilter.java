@@ -12,7 +12,6 @@ import ch.qos.logback.core.spi.FilterReply;
 public final class ClosedTransportFilter extends Filter<ILoggingEvent> {
   static final String SHUTTING_DOWN = "akka.remote.artery.ArteryTransport$ShuttingDown$";
 
-  /** For logback. */
   public ClosedTransportFilter() {}
 
   @Override

@@ -37,7 +37,6 @@ public final class MailboxRegistry implements Extension {
     return policy.get();
   }
 
-  /** The registry of that actor system. */
   public static MailboxRegistry get(ActorSystem system) {
     return ID.get(system);
   }

@@ -11,7 +11,6 @@ import scala.Option;
 /** Akka mailbox type that uses the policy set with {@link MailboxRegistry#choose}. */
 public final class UpdateMailbox implements MailboxType, ProducesMessageQueue<UpdateMessageQueue> {
 
-  /** Called by Akka. */
   public UpdateMailbox(ActorSystem.Settings settings, Config config) {}
 
   @Override

@@ -78,7 +78,7 @@ public final class UpdateMessageQueue implements MessageQueue {
     }
   }
 
-  /** Has the actor end with the cause, instead of waiting for updates that never come. */
+  /** Makes the actor fail with the cause, instead of waiting for updates that never come. */
   private void fail(String when, RuntimeException cause) {
     if (!broken && template != null) {
       broken = true;
@@ -137,12 +137,11 @@ public final class UpdateMessageQueue implements MessageQueue {
     return superseded;
   }
 
-  /** Shows the listener each such update from now on, on the thread of the newer one. */
+  /** Passes each superseded update to the listener, on the thread that enqueues the newer one. */
   public synchronized void onSuperseded(Consumer<Header> listener) {
     onSuperseded = listener;
   }
 
-  /** Number of waiting updates. */
   public synchronized int waiting() {
     return updates.size();
   }

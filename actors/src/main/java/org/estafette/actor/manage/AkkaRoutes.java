@@ -53,7 +53,6 @@ final class AkkaRoutes {
         : member(path) && MEMBER_METHODS.contains(method);
   }
 
-  /** The answer to a blocked request. */
   static HttpResponse refusal(String method, String path) {
     if (!READ.contains(path) && !member(path)) {
       return Problem.of(404, unknown(path), path);

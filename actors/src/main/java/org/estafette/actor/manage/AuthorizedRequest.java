@@ -11,12 +11,10 @@ import java.util.Optional;
 /**
  * A request that has passed {@link RequestAuthorizer}.
  *
- * @param request the original request
- * @param user name of the user; empty if no login is required
- * @param parts of the path that match the placeholders of the endpoint's path
+ * @param user empty if no login is required
+ * @param parts the parts of the path that match the placeholders of the endpoint's path
  */
 record AuthorizedRequest(HttpRequest request, String user, List<String> parts) {
-  /** The same request with the parts of its path. */
   AuthorizedRequest with(List<String> found) {
     return new AuthorizedRequest(request, user, found);
   }

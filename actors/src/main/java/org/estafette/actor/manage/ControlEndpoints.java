@@ -29,7 +29,6 @@ final class ControlEndpoints {
   private final ManagedNode.Run run;
   private final boolean writes;
 
-  /** What was done, and the run's new state. */
   private record Done(String detail, RunState state) {}
 
   private ControlEndpoints(ManagedNode.Run run, boolean writes) {
@@ -124,9 +123,6 @@ final class ControlEndpoints {
     return keys;
   }
 
-  /**
-   * @param expected description of a valid body, for messages
-   */
   private static JsonNode object(String body, String expected) {
     JsonNode node;
     try {

@@ -41,9 +41,6 @@ final class EventStream {
 
   private final EventReaders readers;
 
-  /**
-   * @param readers ends all streams
-   */
   EventStream(RunView view, EventReaders readers) {
     this.view = view;
     this.readers = readers;

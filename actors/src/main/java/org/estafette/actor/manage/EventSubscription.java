@@ -15,9 +15,6 @@ final class EventSubscription {
 
   private EventSubscription() {}
 
-  /**
-   * @param who name of the listener, for the log
-   */
   static AutoCloseable follow(
       RunView view, long lastSeen, String who, Consumer<LiveEvent> listener) {
     return view.follow(

@@ -16,7 +16,6 @@ import java.util.function.Function;
  * @param handler answers requests; its exceptions become problem documents
  */
 record HttpOperation(String method, String path, Handler handler) {
-  /** Answers a request. */
   @FunctionalInterface
   interface Handler {
     CompletionStage<HttpResponse> answer(AuthorizedRequest call);

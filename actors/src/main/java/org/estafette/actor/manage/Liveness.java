@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 public final class Liveness implements Supplier<CompletionStage<Boolean>> {
   private final ActorSystem system;
 
-  /** Called by Akka Management. */
   public Liveness(ActorSystem system) {
     this.system = system;
   }

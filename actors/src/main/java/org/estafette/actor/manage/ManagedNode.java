@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node's management gives access to.
  *
- * @param health the node's health checks
- * @param gauges the node's own metrics
  * @param run the run, if its actor is at this node; otherwise null
  * @param elsewhere returns the management of the node with the run's actor, null if unknown; called
  *     only if {@code run} is null
@@ -31,11 +29,6 @@ public record ManagedNode(
    *     not
    */
   public record Elsewhere(String url, String host, boolean reachable) {
-    /**
-     * Creates the entry as seen from a node.
-     *
-     * @param ownHost host of that node
-     */
     public static Elsewhere from(String ownHost, String url, String host) {
       String named = URI.create(url).getHost();
       boolean here =
@@ -46,16 +39,13 @@ public record ManagedNode(
     }
   }
 
-  /** A run's status and its commands. */
   public record Run(RunView view, RunControl control) {}
 
-  /** For the node with the run's actor. */
   public static ManagedNode run(
       NodeHealth health, NodeGauges gauges, RunView view, RunControl control) {
     return new ManagedNode(health, gauges, new Run(view, control), () -> null);
   }
 
-  /** For a node with workers only. */
   public static ManagedNode worker(
       NodeHealth health, NodeGauges gauges, Supplier<@Nullable Elsewhere> elsewhere) {
     return new ManagedNode(health, gauges, null, elsewhere);

@@ -236,7 +236,6 @@ public final class Management implements AutoCloseable {
             : "");
   }
 
-  /** The server's URL, without a trailing slash. */
   public String url() {
     return url;
   }

@@ -104,7 +104,6 @@ final class NodeMeters {
         .register(registry);
   }
 
-  /** Reads the current values. */
   void refresh() {
     ChannelStats now = managed.gauges().channel();
     channel = now == null ? NOTHING : now;

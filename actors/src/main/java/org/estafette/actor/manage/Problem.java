@@ -16,10 +16,7 @@ import org.jspecify.annotations.Nullable;
  * An error as a problem document (RFC 9457).
  *
  * @param type identifier of the problem for programs; "about:blank" if the status is sufficient
- * @param title short description for users
- * @param status of the answer
  * @param detail what was seen, what was expected, what to do
- * @param instance requested path
  * @param management URL to use instead; null if there is none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -42,7 +39,6 @@ record Problem(
   private static final ContentType JSON =
       MediaTypes.applicationWithFixedCharset("problem+json", HttpCharsets.UTF_8).toContentType();
 
-  /** A problem that is described by its status. */
   static HttpResponse of(int status, String detail, String instance) {
     return of("about:blank", StatusCodes.get(status).reason(), status, detail, instance);
   }

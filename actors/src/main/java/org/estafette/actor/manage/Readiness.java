@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 public final class Readiness implements Supplier<CompletionStage<Boolean>> {
   private final HealthExtension health;
 
-  /** Called by Akka Management. */
   public Readiness(ActorSystem system) {
     this.health = HealthExtension.get(system);
   }

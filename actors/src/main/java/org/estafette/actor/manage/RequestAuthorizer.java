@@ -54,10 +54,6 @@ final class RequestAuthorizer {
     }
   }
 
-  /**
-   * @param loopback whether only a loopback address is bound
-   * @param credentials null if no login is required
-   */
   RequestAuthorizer(boolean loopback, @Nullable Credentials credentials) {
     this.loopback = loopback;
     this.credentials = credentials;

@@ -45,9 +45,6 @@ final class RequestBody {
         .handle((done, failure) -> request);
   }
 
-  /**
-   * @param received by {@link #received}
-   */
   static String text(HttpRequest received) {
     ByteString bytes = ((HttpEntity.Strict) received.entity()).getData();
     if (bytes.size() > MAX_BYTES) {

@@ -40,11 +40,6 @@ final class RequestRouter {
   private final Function<HttpRequest, CompletionStage<HttpResponse>> akka;
   private final Materializer materializer;
 
-  /**
-   * @param endpoints of the management
-   * @param files answers GET requests that match no endpoint; returns null if there is no such file
-   * @param akka Akka Management's routes
-   */
   RequestRouter(
       RequestAuthorizer authorizer,
       List<HttpOperation> endpoints,

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import org.apache.commons.io.function.Uncheck;
 import org.estafette.training.text.Json;
 
-/** Creates successful answers and redirects. */
 final class Responses {
   private static final RawHeader NO_STORE = RawHeader.create("Cache-Control", "no-store");
 
@@ -25,12 +24,10 @@ final class Responses {
     return bytes(type, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** An answer that must not be cached. */
   static HttpResponse bytes(ContentType type, byte[] bytes) {
     return HttpResponse.create().withEntity(HttpEntities.create(type, bytes)).addHeader(NO_STORE);
   }
 
-  /** A temporary redirect. */
   static HttpResponse redirect(String location) {
     return HttpResponse.create()
         .withStatus(307)

@@ -10,9 +10,7 @@ import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.setting.RedactedConfig;
 import org.estafette.training.monitor.RunView;
 
-/** The endpoints that show a run. */
 final class StatusEndpoints {
-  /** Default number of points in the history. */
   private static final int POINTS = 400;
 
   private static final int MAX_POINTS = 10_000;

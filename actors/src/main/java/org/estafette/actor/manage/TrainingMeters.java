@@ -271,7 +271,6 @@ final class TrainingMeters implements AutoCloseable {
     };
   }
 
-  /** Whether the run has ended by now. */
   boolean hasEnded() {
     return view.status().state() == RunState.ENDED;
   }

@@ -21,9 +21,6 @@ final class WorkerMeters {
   private final Map<String, WorkerStatus> workers = new ConcurrentHashMap<>();
   private volatile double now;
 
-  /**
-   * @param roundSeconds duration of each worker's newest round
-   */
   WorkerMeters(MeterRegistry registry, Map<String, Double> roundSeconds) {
     this.registry = registry;
     this.roundSeconds = roundSeconds;

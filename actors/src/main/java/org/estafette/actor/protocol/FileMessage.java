@@ -2,18 +2,17 @@ package org.estafette.actor.protocol;
 
 import akka.actor.typed.ActorRef;
 
-/** How a member fetches the run's files: it asks for each piece, and for several at a time. */
+/** The messages by which a member fetches the run's files, in pieces and several at a time. */
 public sealed interface FileMessage extends ControlMessage {
   /**
-   * The bytes of a piece; a shorter one is the last. Control messages pass between two pieces, and
-   * the serializer would compress a larger one.
+   * The size of a piece; only the last is shorter. Other control messages can pass between two
+   * pieces, and the serializer would compress a larger one.
    */
   int PIECE_BYTES = 31 << 10;
 
-  /** The name of the manifest. */
   String MANIFEST = "manifest";
 
-  /** The name of the stamps, by which a node on the same disk recognises the files. */
+  /** The name of the files' stamps, by which a node on the same disk recognises the files. */
   String STAMPS = "stamps";
 
   /**
@@ -24,7 +23,7 @@ public sealed interface FileMessage extends ControlMessage {
   record Read(String name, long from, ActorRef<Piece> replyTo) implements FileMessage {}
 
   /**
-   * The answer.
+   * Answers a {@link Read}.
    *
    * @param failure why there are no bytes; empty if there are
    * @param permanent whether asking again cannot help

@@ -9,30 +9,27 @@ import org.estafette.training.transport.PacketPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Control messages between the hosts, which hold parts of a model, and the coordinator. They pass
- * by the run's actor, which may be waiting for a host.
+ * Control messages between the hosts, which hold parts of a model, and the coordinator. They bypass
+ * the run's actor, which may be blocked waiting for a host.
  */
 public sealed interface HostMessage extends ControlMessage {
   /** The key under which hosts find the coordinator, if the run has a use for them. */
   ServiceKey<ToCoordinator> KEY = ServiceKey.create(ToCoordinator.class, "estafette-hosts");
 
-  /** To the coordinator. */
   sealed interface ToCoordinator extends HostMessage {}
 
-  /** From a host that has a number. */
+  /** A message from a registered host, which is identified by its number. */
   sealed interface FromHost extends ToCoordinator {
-    /** The sender's number. */
     int host();
   }
 
-  /** To a host. */
   sealed interface ToHost extends HostMessage {}
 
   /**
    * A host registers. It repeats this for as long as it runs, so that a lost answer does no harm.
    *
-   * @param key identifies it across restarts
-   * @param number that it believes to have; 0 for none
+   * @param key identifies the host across restarts
+   * @param number the number that the host was last given; 0 for none
    */
   record RegisterHost(
       String key,
@@ -62,22 +59,18 @@ public sealed interface HostMessage extends ControlMessage {
   record HostLinkMeasured(int host, long id, double bytesPerSecond, double roundTripSeconds)
       implements FromHost {}
 
-  /** A fault has ended at a host's node, where it took effect that often. */
+  /** An injected fault has ended at a host's node, where it took effect {@code met} times. */
   record HostFaultReport(int host, long id, long met) implements FromHost {}
 
   /**
-   * Gives a host its number, and names the others. Sent again whenever they change.
+   * Gives a host its number, and names the other hosts. Sent again whenever they change.
    *
-   * @param last the highest number so far: a host up to it that is not live is lost
+   * @param last the highest number so far; any host up to it that is not live is lost
    */
   record HostRegistered(int host, Endpoint coordinator, int last, List<PacketPeer> live)
       implements ToHost {}
 
-  /**
-   * The host has lost that number.
-   *
-   * @param again whether it is to register again
-   */
+  /** The coordinator has dropped the host; {@code again} says whether it should register anew. */
   record HostDropped(int host, String reason, boolean again) implements ToHost {
     public HostDropped {
       reason = PlainText.line(reason, PlainText.REASON);
@@ -87,10 +80,9 @@ public sealed interface HostMessage extends ControlMessage {
   /** Asks a host to probe its link to another. */
   record MeasureHostLink(long id, int to) implements ToHost {}
 
-  /** As {@link WorkerMessage.InjectFault}. */
+  /** Injects a fault into a host; the fields are those of {@link WorkerMessage.InjectFault}. */
   record InjectHostFault(long id, double left, long seed, String fault) implements ToHost {}
 
-  /** The run has ended. */
   record HostRunOver(String reason) implements ToHost {
     public HostRunOver {
       reason = PlainText.line(reason, PlainText.REASON);

@@ -8,7 +8,7 @@ package org.estafette.actor.protocol;
  * @param speed in a unit that all hosts of one purpose share; higher is faster, and 0 is unknown
  */
 public record HostOffer(long memoryBytes, double speed) {
-  /** A petabyte: far from what a sum of many could overflow with. */
+  /** This limit of a petabyte keeps sums over many hosts from overflowing. */
   private static final long MAX_BYTES = 1L << 50;
 
   public HostOffer {

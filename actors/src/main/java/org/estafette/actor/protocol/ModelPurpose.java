@@ -1,17 +1,14 @@
 package org.estafette.actor.protocol;
 
-/**
- * Why the run sends its model to a worker's process or scorer. It travels in the model's {@code
- * answers}.
- */
+/** Why the run sends its model to a worker. The code travels in the model's {@code answers}. */
 public enum ModelPurpose {
-  /** The process is to evaluate it. */
+  /** The worker's process is to evaluate the model. */
   EVALUATE(0),
-  /** All scripts are out of data, and go on with it after their loops. */
+  /** All scripts are out of data, and continue after their loops with this model. */
   RELEASE(1),
-  /** The run is over. */
+  /** The run is over, and this is its final model. */
   FINAL(2),
-  /** The node's scorer is to load it. Only for workers that {@link NodeFacts#validates}. */
+  /** The node's scorer is to load the model. Only for workers that {@link NodeFacts#validates}. */
   SCORE(3);
 
   private final int code;
@@ -20,12 +17,10 @@ public enum ModelPurpose {
     this.code = code;
   }
 
-  /** Its number on the wire. */
   public int code() {
     return code;
   }
 
-  /** The purpose with that number. */
   public static ModelPurpose of(long code) {
     for (ModelPurpose purpose : values()) {
       if (purpose.code == code) {

@@ -4,8 +4,8 @@ import java.security.SecureRandom;
 import org.estafette.training.record.PlainText;
 
 /**
- * What a worker says about its machine, mostly for display. Nobody vouches for it, so each text is
- * made one short, plain line, also when it is read from the network.
+ * What a worker says about its machine, mostly for display. The facts are unverified, so each text
+ * is made one short, plain line, also when it is read from the network.
  *
  * @param host the machine's name
  * @param hardware for example "8 cores, 32 GB, RTX 3060"
@@ -30,7 +30,7 @@ public record NodeFacts(
 
   private static final long THIS_PROCESS = new SecureRandom().nextLong() | 1;
 
-  /** Of somebody in this process who does not validate, and takes only whole steps. */
+  /** Facts of a worker in this process that does not validate, and takes only whole steps. */
   public NodeFacts(String host, String hardware, String route, boolean ownData) {
     this(host, hardware, route, ownData, false, false, false, THIS_PROCESS);
   }
@@ -41,7 +41,6 @@ public record NodeFacts(
     route = PlainText.line(route, 60);
   }
 
-  /** These facts with a remark after the route, such as the worker's subserver. */
   public NodeFacts noting(String remark) {
     return new NodeFacts(
         host,
@@ -54,23 +53,20 @@ public record NodeFacts(
         process);
   }
 
-  /** These facts for a worker that can take parts of steps. */
   public NodeFacts dividingSteps() {
     return new NodeFacts(host, hardware, route, ownData, validates, true, refusesFaults, process);
   }
 
-  /** These facts for the worker that validates if the coordinator cannot. */
   public NodeFacts validating() {
     return new NodeFacts(
         host, hardware, route, ownData, true, dividesSteps, refusesFaults, process);
   }
 
-  /** These facts for a node that ignores injected faults. */
   public NodeFacts refusingFaults() {
     return new NodeFacts(host, hardware, route, ownData, validates, dividesSteps, true, process);
   }
 
-  /** Whether both come from one process, as when a member has become a guest. */
+  /** Whether both facts come from one process, as when a member has become a guest. */
   public boolean sharesProcessWith(NodeFacts other) {
     return process != 0 && process == other.process;
   }

@@ -9,16 +9,11 @@ import org.estafette.training.wire.Protocol;
 
 /**
  * A node's release, and the {@linkplain Protocol#VERSION version of its protocol}. Nodes of all
- * protocols read this, so its fields never change.
- *
- * @param release name of the release
- * @param wire version of the protocol
+ * protocols read this record, so its fields never change.
  */
 public record ProtocolVersion(String release, int wire) {
-  /** The name of this release. */
   public static final String RELEASE = readRelease();
 
-  /** That of this node. */
   public static final ProtocolVersion OWN = new ProtocolVersion(RELEASE, Protocol.VERSION);
 
   public ProtocolVersion {
@@ -30,11 +25,7 @@ public record ProtocolVersion(String release, int wire) {
     return wire == OWN.wire;
   }
 
-  /**
-   * Says that a node of this version and this process cannot train together, and what to do.
-   *
-   * @param who names that node
-   */
+  /** The message that refuses node {@code who} for its version, and says which side to upgrade. */
   public String refusal(String who) {
     return who
         + " runs "
@@ -50,7 +41,7 @@ public record ProtocolVersion(String release, int wire) {
     return "Estafette " + release + " (protocol " + wire + ")";
   }
 
-  /** Maven writes the file. The manifest would be another program's in a merged jar. */
+  /** Maven writes this file. A merged jar's manifest would have another program's version. */
   private static String readRelease() {
     try (InputStream in = ProtocolVersion.class.getResourceAsStream("version.txt")) {
       return in == null

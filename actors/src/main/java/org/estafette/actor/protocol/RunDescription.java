@@ -39,12 +39,6 @@ public record RunDescription(
     boolean nodesValidate)
     implements ControlMessage {
 
-  /**
-   * Describes a run of this node.
-   *
-   * @param server address for tensors to the server
-   * @param keys fingerprint of the channel's key
-   */
   public static RunDescription of(
       long run,
       long firstRun,
@@ -66,7 +60,6 @@ public record RunDescription(
         parts.nodesValidate());
   }
 
-  /** The coordinator's version. */
   public ProtocolVersion version() {
     return new ProtocolVersion(release, wire);
   }

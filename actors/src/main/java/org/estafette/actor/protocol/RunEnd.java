@@ -1,17 +1,14 @@
 package org.estafette.actor.protocol;
 
 /**
- * Why a run has ended, or a node's part in it. Messages and files carry the {@link #reason}, and
- * only {@link #parse} reads it.
+ * Why a run, or a node's part in it, has ended. Messages and files carry the {@link #reason} as
+ * text, which only {@link #parse} interprets.
  */
 public sealed interface RunEnd {
-  /** The end of a run that has used up its budget. */
   RunEnd FINISHED = new Finished();
 
-  /** The end by a signal, such as that of Ctrl+C. */
   RunEnd INTERRUPTED = new Interrupted();
 
-  /** The end in words. */
   String reason();
 
   /** Why a run has ended before its budget was used up, for its verdict; empty if it has not. */
@@ -24,7 +21,6 @@ public sealed interface RunEnd {
     };
   }
 
-  /** The end that has this reason. */
   static RunEnd parse(String reason) {
     if (reason.equals(FINISHED.reason())) {
       return FINISHED;
@@ -37,7 +33,6 @@ public sealed interface RunEnd {
         : new Other(reason);
   }
 
-  /** The run has used up its budget. */
   record Finished() implements RunEnd {
     @Override
     public String reason() {
@@ -45,7 +40,6 @@ public sealed interface RunEnd {
     }
   }
 
-  /** A signal has ended the run. */
   record Interrupted() implements RunEnd {
     @Override
     public String reason() {
@@ -53,7 +47,6 @@ public sealed interface RunEnd {
     }
   }
 
-  /** Somebody has stopped the run by a command. */
   record Stopped(String by) implements RunEnd {
     private static final String PREFIX = "stopped by ";
 

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ServerMessage {
   /**
    * The key under which workers find the run's actor. Nodes of every protocol look for it, so its
-   * names are fixed; {@link ServiceKey#create} would take one from this class.
+   * names are fixed, whereas {@link ServiceKey#create} would use this class's current name.
    */
   ServiceKey<ServerMessage> KEY =
       new DefaultServiceKey<>("estafette-server", "org.estafette.actor.node.ServerMessage");
@@ -40,7 +40,7 @@ public sealed interface ServerMessage {
   /** A node of any protocol asks for the description of the run. */
   record DescribeRun(ActorRef<RunDescription> replyTo) implements ServerMessage, ControlMessage {}
 
-  /** A message of a direct exchange has arrived, which no mailbox policy sees. */
+  /** A message of the direct exchange has arrived. It bypasses the mailbox's policy. */
   record DirectArrived(DirectShare update) implements ServerMessage {}
 
   /**
@@ -48,11 +48,9 @@ public sealed interface ServerMessage {
    *
    * @param key identifies the worker across restarts: a replacement registers with its
    *     predecessor's key and gets its slot
-   * @param worker receives the reply
    * @param endpoint address for tensors to the worker
    * @param wantsModel whether its script wants the run's model after its loop
-   * @param facts about its machine
-   * @param role what it is to an extension's model source, which alone reads this; null for nothing
+   * @param role read only by an extension's model source; null for none
    */
   record Register(
       String key,
@@ -69,7 +67,7 @@ public sealed interface ServerMessage {
    *
    * @param key of the node, or of the worker that failed; empty if unknown
    * @param host the machine's name
-   * @param forGood whether it is a worker whose process is not replaced any more
+   * @param forGood whether a worker's process has failed and will not be restarted
    */
   record NodeFailed(String key, String host, String reason, boolean forGood)
       implements ServerMessage, ControlMessage {
@@ -82,10 +80,10 @@ public sealed interface ServerMessage {
   }
 
   /**
-   * The usual packets do not get from one member to another.
+   * UDP packets of the usual size do not get from one member to another.
    *
    * @param from the {@code host:port} of the sender's channel
-   * @param packets the size of those that do; 0 if none do
+   * @param packets the size in bytes of packets that do arrive; 0 if none do
    */
   record BadPath(String from, String to, int packets) implements ServerMessage, ControlMessage {
     public BadPath {
@@ -98,9 +96,9 @@ public sealed interface ServerMessage {
    * What a worker has sent and received since it registered.
    *
    * @param ping the stamp of the {@link WorkerMessage.Ping} that this answers; null for none
-   * @param codec of the last tensor that it sent; null before the first
-   * @param padding that of the ping; null for none
-   * @param end what its machine adds to an exchange; null from a subserver
+   * @param codec that of the last tensor sent; null before the first
+   * @param padding the ping's padding, sent back; null for none
+   * @param end the delay that the worker's machine adds to an exchange; null from a subserver
    */
   record LinkReport(
       int slot,
@@ -112,7 +110,7 @@ public sealed interface ServerMessage {
       @Nullable String padding,
       Line.@Nullable End end)
       implements ServerMessage, ControlMessage {
-    /** A petabyte: far from what a sum of many could overflow with. */
+    /** This limit of a petabyte keeps sums over many workers from overflowing. */
     private static final long MAX_BYTES = 1L << 50;
 
     public LinkReport {
@@ -130,10 +128,9 @@ public sealed interface ServerMessage {
   /** The run need not wait for further paired machines. */
   record MachinesJoined() implements ServerMessage {}
 
-  /** It is time to ping the workers. */
   record PingDue() implements ServerMessage {}
 
-  /** Concerns the ends of the loops in users' scripts. */
+  /** Messages about the beginnings and ends of the loops in users' scripts. */
   sealed interface OfScripts extends ServerMessage {}
 
   /**
@@ -152,19 +149,19 @@ public sealed interface ServerMessage {
   record LoopBegun(int slot, int incarnation, long question, ScriptLoop loop)
       implements OfScripts, ControlMessage {}
 
-  /** A worker has the model for its script that was sent under that number. */
+  /** A worker has received the model for its script that was sent under that id. */
   record ModelReceived(long id, int slot) implements OfScripts, ControlMessage {}
 
-  /** That model could not be sent to a worker. */
+  /** The model for a worker's script could not be sent. */
   record HandoverFailed(long id, int slot, String reason) implements OfScripts {}
 
-  /** The time to confirm that model is over. */
+  /** The time in which workers had to confirm the model for their scripts is over. */
   record HandoverOverdue(long id) implements OfScripts {}
 
   /** Scripts that are out of data have waited long enough for workers that have not joined. */
   record WorkersOverdue() implements OfScripts {}
 
-  /** The code after the scripts' loops has had its time. */
+  /** The time for the code after the scripts' loops is over. */
   record ScriptsOverdue() implements OfScripts {}
 
   /**
@@ -214,7 +211,6 @@ public sealed interface ServerMessage {
   record Deregister(
       int slot, int incarnation, @Nullable String failure, @Nullable ProcessEnd process)
       implements ServerMessage, ControlMessage {
-    /** A worker whose process, if it has one, has not failed. */
     public Deregister(int slot, int incarnation, @Nullable String failure) {
       this(slot, incarnation, failure, null);
     }
@@ -234,7 +230,7 @@ public sealed interface ServerMessage {
       implements ServerMessage, ControlMessage {}
 
   /**
-   * {@link org.estafette.algorithm.Decision.Mixed}, from a worker without a server.
+   * A worker without a server reports a round; see {@link org.estafette.algorithm.Decision.Mixed}.
    *
    * @param superseded messages that its mailbox has replaced by newer ones since its last report
    */
@@ -255,14 +251,14 @@ public sealed interface ServerMessage {
       RoundReceipt receipt)
       implements ServerMessage, ControlMessage {}
 
-  /** See {@link org.estafette.algorithm.peer.PeerLedger#leaving}. */
+  /** A worker without a server asks to leave once its work is safe. */
   record WantsToLeave(int slot, int incarnation, boolean idle)
       implements ServerMessage, ControlMessage {}
 
-  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer.Reports#stillTraining}. */
+  /** A worker without a server is still in a long round, so its neighbours should keep waiting. */
   record StillTraining(int slot, int incarnation) implements ServerMessage, ControlMessage {}
 
-  /** See {@link org.estafette.algorithm.peer.PeerMembership#tried}. */
+  /** A worker without a server that was left out reports a trial step. */
   record Tried(int slot, int incarnation, double secondsPerStep, boolean sound)
       implements ServerMessage, ControlMessage {}
 
@@ -284,7 +280,7 @@ public sealed interface ServerMessage {
     }
   }
 
-  /** {@link org.estafette.algorithm.Decision.Rewired}. */
+  /** A worker without a server has new neighbours. */
   record Rewired(int slot, int incarnation, long generation, List<Integer> neighbours)
       implements ServerMessage, ControlMessage {}
 
@@ -352,7 +348,6 @@ public sealed interface ServerMessage {
       @Nullable Scored scored)
       implements ServerMessage, ControlMessage {
 
-    /** A failed evaluation. */
     public static Evaluated failed(int slot, int incarnation, long id, String why) {
       return new Evaluated(slot, incarnation, id, false, Double.NaN, Double.NaN, why, null);
     }
@@ -362,9 +357,9 @@ public sealed interface ServerMessage {
    * The rest of an answer to {@link WorkerMessage.ForScorer}.
    *
    * @param loaded whether the scorer has the model
-   * @param checksum of the held-out batch in question; null if the node has none of the run's
-   * @param terms of which the loss is the mean
-   * @param text the tokens that it has written; null if none were asked for
+   * @param checksum that of the held-out batch in question; null if the node lacks the run's data
+   * @param terms the number of terms over which the loss is the mean
+   * @param text the generated tokens; null if none were asked for
    */
   record Scored(
       boolean loaded, @Nullable Integer checksum, long terms, @Nullable List<Integer> text) {}
@@ -377,13 +372,10 @@ public sealed interface ServerMessage {
     }
   }
 
-  /**
-   * A thread that validates on a node or judges its answers needs the actor's. Within this JVM
-   * only.
-   */
+  /** Runs a call on the actor's thread, for validation or grading threads. Within this JVM only. */
   record ScorerCall(Runnable call) implements ServerMessage {}
 
-  /** {@link org.estafette.algorithm.Decision.Wasted}. */
+  /** A worker has discarded the steps of an overlapped round. */
   record Wasted(int slot, int incarnation, long round, int steps, long tokens, String reason)
       implements ServerMessage, ControlMessage {
     public Wasted {
@@ -406,7 +398,6 @@ public sealed interface ServerMessage {
   /** A node has been unreachable for longer than the timeout. */
   record NodeOverdue(Address node) implements ServerMessage {}
 
-  /** An update has arrived. */
   record Deliver(Update update) implements ServerMessage, UpdateEnvelope {
     @Override
     public Object with(Update other) {
@@ -424,10 +415,9 @@ public sealed interface ServerMessage {
     }
   }
 
-  /** The mailbox cannot deliver updates any more. */
+  /** The mailbox's policy has failed, and no further updates will be delivered. */
   record MailboxFailed(RuntimeException cause) implements ServerMessage {}
 
-  /** The mailbox refused an update. */
   record MailboxRefused(Header header, Refusal reason) implements ServerMessage {}
 
   /** A timer of the participant is due. */
@@ -457,7 +447,6 @@ public sealed interface ServerMessage {
   record CheckpointDone(@Nullable Path path, long version, String failure)
       implements ServerMessage {}
 
-  /** It is time for a checkpoint. */
   record CheckpointDue() implements ServerMessage {}
 
   /** A message that an extension declares, for its own model source. No guest can send one. */
@@ -469,32 +458,24 @@ public sealed interface ServerMessage {
   /** Interrupts the run once the workers have handed in their rounds. */
   record StopAfterRounds() implements ServerMessage {}
 
-  /** A request from {@code ActorRunControl}, answered through its future. Within this JVM only. */
+  /** A command of {@link RunControl}, answered through its future. Within this JVM only. */
   sealed interface Command extends ServerMessage {
-    /** Who sent the request. */
     String by();
 
-    /** Completed with the result. */
     CompletableFuture<RunControl.Reply> reply();
   }
 
-  /** See {@link RunControl#pause}. */
   record Pause(String by, CompletableFuture<RunControl.Reply> reply) implements Command {}
 
-  /** See {@link RunControl#resume}. */
   record Resume(String by, CompletableFuture<RunControl.Reply> reply) implements Command {}
 
-  /** See {@link RunControl#checkpoint}. */
   record CheckpointNow(String by, CompletableFuture<RunControl.Reply> reply) implements Command {}
 
-  /** See {@link RunControl#stop}. */
   record StopNow(String by, CompletableFuture<RunControl.Reply> reply) implements Command {}
 
-  /** See {@link RunControl#release}. */
   record ReleaseWorker(String worker, String by, CompletableFuture<RunControl.Reply> reply)
       implements Command {}
 
-  /** See {@link RunControl#change}. */
   record Change(Map<String, String> keys, String by, CompletableFuture<RunControl.Reply> reply)
       implements Command {}
 
@@ -508,19 +489,13 @@ public sealed interface ServerMessage {
     }
   }
 
-  /** Changes of a cluster member. */
   enum MemberEvent {
-    /** It has joined. */
     UP,
-    /** It is leaving on purpose. */
     LEAVING,
-    /** Its heartbeats are missing. */
+    /** The member's heartbeats are missing. */
     UNREACHABLE,
-    /** Its heartbeats have returned. */
     REACHABLE,
-    /** It has left, or was downed. */
     REMOVED,
-    /** Any other transition. */
     OTHER
   }
 }

@@ -24,7 +24,6 @@ public sealed interface WorkerMessage {
   /**
    * The server has registered the worker.
    *
-   * @param slot its slot
    * @param incarnation counts the workers in that slot
    * @param generation the server's fencing generation
    * @param server address for tensors to the server
@@ -38,12 +37,11 @@ public sealed interface WorkerMessage {
    * The run actor of a run without a server has registered the worker. {@link LiveWorkers} follows
    * with the other workers.
    *
-   * @param slot its slot
    * @param incarnation counts the workers in that slot
    * @param runActor address for tensors to the run actor
    * @param stepsBefore local steps that each worker took in the resumed part of the run
    * @param first source of its initial parameters
-   * @param longestStep the limit of a sound step; 0 for none
+   * @param longestStep the largest step that a healthy worker takes; 0 for no limit
    */
   record PeerRegistered(
       int slot,
@@ -54,14 +52,14 @@ public sealed interface WorkerMessage {
       double longestStep)
       implements WorkerMessage, ControlMessage {}
 
-  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#assign}. */
+  /** Assigns rounds to a worker without a server. */
   record Assign(int incarnation, List<AssignedRound> rounds, boolean reminder)
       implements WorkerMessage, ControlMessage {}
 
-  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#leaveOut}. */
+  /** Takes a worker without a server out of the graph. */
   record LeftOut(int incarnation) implements WorkerMessage, ControlMessage {}
 
-  /** See {@link org.estafette.algorithm.peer.CoordinatedPeer#keepWaiting}. */
+  /** Tells workers without a server that a worker they wait for is still training. */
   record KeepWaiting() implements WorkerMessage, ControlMessage {}
 
   /** The answer to {@link ServerMessage.WantsToLeave}: the run has the worker's work. */
@@ -80,11 +78,11 @@ public sealed interface WorkerMessage {
 
   /** Source of a worker's initial parameters. */
   enum First {
-    /** A new run: they are generated from the seed. */
+    /** In a new run, the parameters are generated from the seed. */
     SEED,
-    /** A resumed run: the run actor sends the mean of the workers' saved parameters. */
+    /** The run actor sends the parameters, as when a run is resumed from the workers' mean. */
     SENT,
-    /** Other workers are already training: they are pulled from a neighbour. */
+    /** Other workers are already training, so the parameters are pulled from a neighbour. */
     NEIGHBOUR
   }
 
@@ -99,20 +97,10 @@ public sealed interface WorkerMessage {
     public static final int MAX_WORKERS = 4_000;
   }
 
-  /**
-   * The workers with which one may exchange directly. Only those that have offered to do so get
-   * this, so guests do not.
-   *
-   * @param endpoints by slot
-   */
+  /** The endpoints, by slot, of the members of the direct exchange. Only members get this. */
   record Members(Map<Integer, Endpoint> endpoints) implements WorkerMessage, ControlMessage {}
 
-  /**
-   * How to reach a worker.
-   *
-   * @param actor for control messages
-   * @param endpoint address for tensors
-   */
+  /** How to reach a worker: by its actor for control messages, and its endpoint for tensors. */
   record Address(int slot, int incarnation, ActorRef<WorkerMessage> actor, Endpoint endpoint) {}
 
   /**
@@ -139,8 +127,8 @@ public sealed interface WorkerMessage {
   /**
    * The run actor asks for the worker's parameters.
    *
-   * @param id of the request; the answer has it as the version in its header
-   * @param round after which the worker is to send them
+   * @param id identifies the request; the answer has it as the version in its header
+   * @param round the round after which the worker is to send its parameters
    */
   record ParametersWanted(long id, long round) implements WorkerMessage, ControlMessage {}
 
@@ -168,7 +156,6 @@ public sealed interface WorkerMessage {
     }
   }
 
-  /** The mailbox refused an update. */
   record MailboxRefused(Header header, Refusal reason) implements WorkerMessage {}
 
   /**
@@ -209,16 +196,15 @@ public sealed interface WorkerMessage {
   /** A fault has ended: report how often it took effect. */
   record FaultOver(long id) implements WorkerMessage {}
 
-  /** The worker is no longer frozen. */
   record Unfreeze() implements WorkerMessage {}
 
   /** Starts the replacement of a killed worker. */
   record Restart() implements WorkerMessage {}
 
   /**
-   * The run follows the loops of the worker's script. It precedes each answer to a registration.
+   * Tells a script's worker its slot, before each answer to its registration.
    *
-   * @param steps that the workers in that slot have taken before
+   * @param steps the steps that earlier workers in that slot have taken
    */
   record ScriptPlaced(int slot, int incarnation, long steps)
       implements WorkerMessage, ControlMessage {}
@@ -229,10 +215,10 @@ public sealed interface WorkerMessage {
   /** The answer to {@link ServerMessage.LoopBegun}. */
   record LoopNoted(long question, LoopAnswer answer) implements WorkerMessage, ControlMessage {}
 
-  /** See {@link ServerMessage.OutOfData}. */
+  /** The training thread's script is out of data; see {@link ServerMessage.OutOfData}. */
   record OutOfData(long epochs, boolean stopsRun) implements WorkerMessage {}
 
-  /** The work of a peer that is out of data is safe, so it has been taken out of the graph. */
+  /** A worker without a server that is out of data has left the graph, since its work is safe. */
   record Excused(int incarnation) implements WorkerMessage, ControlMessage {}
 
   /** The run has ended the script's loop, so the worker takes no part in rounds any more. */
@@ -244,10 +230,10 @@ public sealed interface WorkerMessage {
   /** The script has begun another loop. */
   record MoreData() implements WorkerMessage {}
 
-  /** The model that was sent under that number has reached the training thread. */
+  /** The model that was sent under that id has reached the training thread. */
   record ModelReceived(long id) implements WorkerMessage {}
 
-  /** The name of the run, before its answer to a registration. */
+  /** Tells the worker the run's name, before the answer to its registration. */
   record RunNamed(String name) implements WorkerMessage, ControlMessage {
     public RunNamed {
       name = PlainText.line(name, PlainText.NAME);
@@ -257,35 +243,32 @@ public sealed interface WorkerMessage {
   /**
    * Asks for a {@link ServerMessage.LinkReport}.
    *
-   * @param stamp to be sent back
+   * @param stamp is sent back, to measure the round trip
    * @param whyUnused why the run goes on without this worker, and what would help; null if it does
    *     not
-   * @param padding to be sent back too, so that the answer's delay shows the speed of the line
-   * @param roundToEnd rounds up to this one end after their present step; 0 for none
+   * @param padding is sent back too, so that the answer's delay shows the link's bandwidth
+   * @param roundToEnd rounds up to this number end after their current step; 0 for none
    */
   record Ping(long stamp, @Nullable String whyUnused, @Nullable String padding, long roundToEnd)
       implements WorkerMessage, ControlMessage {}
 
   /**
-   * Asks a script to evaluate the worker's own copy of the run's model, which spares a slow line.
-   * The answer is a {@link ServerMessage.Evaluated}.
+   * Asks a script to evaluate the worker's own copy of the run's model, so that no model has to
+   * cross a slow link. The answer is a {@link ServerMessage.Evaluated}.
    */
   record EvaluateCopy(long id) implements WorkerMessage, ControlMessage {
-    /** The failure in the answer of a worker that has none. */
     public static final String NO_COPY = "it has no copy of the model";
   }
 
   /** Another worker has registered with this one's key, and has its slot now. */
   record Replaced() implements WorkerMessage, ControlMessage {
-    /** What the user of a replaced node can do. */
     public static final String REMEDY = "if both are to train, give each its own --key, or none";
 
-    /** Why a guest cannot have that key. */
+    /** The message for a guest whose key is in use. */
     public static String taken(String key) {
       return "another node of the run has the key " + key + "; " + REMEDY;
     }
 
-    /** What to tell that user. */
     public static String explain(String key) {
       return "another node has joined with the same key and taken the place of "
           + key
@@ -294,7 +277,6 @@ public sealed interface WorkerMessage {
     }
   }
 
-  /** The run has ended. */
   record RunOver(String reason) implements WorkerMessage, ControlMessage {}
 
   /** The reachable run actors; there is at most one. */
@@ -303,7 +285,6 @@ public sealed interface WorkerMessage {
   /** A message is waiting in the worker's {@code WorkerInbox}. */
   record Waiting() implements WorkerMessage {}
 
-  /** An update has arrived. */
   record Arrived(Update update) implements WorkerMessage {}
 
   /** The training thread has loaded the model and the data. */
@@ -345,21 +326,19 @@ public sealed interface WorkerMessage {
    * NodeFacts#validates}. It is answered with {@link ServerMessage.Evaluated}.
    */
   sealed interface ForScorer extends WorkerMessage, ControlMessage {
-    /** So many tokens take at most a third of the largest control message. */
+    /** This many tokens take at most a third of the largest control message. */
     int MAX_TOKENS = 16_384;
 
-    /** Of the request. */
     long id();
   }
 
   /**
-   * A validation begins. The answer has the checksum of the first held-out batch, and unless it
-   * says that the model is loaded, the parameters follow.
+   * Begins a validation. The answer has the checksum of the first held-out batch. Unless it says
+   * that the model is loaded, the coordinator then sends the parameters.
    *
-   * @param digest of the parameters, by which the node tells them from those of a late frame
-   * @param untrained whether they are the initial ones, which the node can make
-   * @param ownCopy whether the worker's own copy of the run's model will do, which spares a slow
-   *     line
+   * @param digest identifies the parameters, so that the node can ignore a late earlier transfer
+   * @param untrained whether they are the initial parameters, which the node can compute
+   * @param ownCopy whether the worker's own copy of the model will do, which saves a transfer
    */
   record PrepareScorer(long id, String digest, boolean untrained, boolean ownCopy)
       implements ForScorer {}
@@ -367,17 +346,17 @@ public sealed interface WorkerMessage {
   /** Measures a batch of the node's copy of the held-out data. */
   record MeasureHeldOut(long id, int index) implements ForScorer {}
 
-  /** Tokens that come before those of the next request, which has no room for them. */
+  /** Carries leading tokens of the next request, which is too long for one message. */
   record MoreTokens(long id, List<Integer> tokens) implements ForScorer {}
 
   /**
-   * Measures a batch of the coordinator's.
+   * Measures a batch that the coordinator sends.
    *
    * @param tokens all inputs, and then all targets
    */
   record MeasureTokens(long id, List<Integer> tokens, int rows) implements ForScorer {}
 
-  /** See {@link org.estafette.algorithm.model.TextGenerator}. */
+  /** Asks the scorer to continue a prompt. */
   record ContinueText(
       long id, List<Integer> tokens, int maxTokens, Sampling sampling, List<Integer> stops)
       implements ForScorer {}
@@ -385,16 +364,14 @@ public sealed interface WorkerMessage {
   /** The validation is over, so the scorer's model can be freed. */
   record UnloadScorer() implements WorkerMessage, ControlMessage {}
 
-  /** The scorer has an answer for the run. */
   record ScorerAnswered(ServerMessage.Evaluated answer) implements WorkerMessage {}
 
-  /** The training thread has answers for the run. */
+  /** The training thread has sampled answers to a problem, for the coordinator to judge. */
   record GroupSampled(SampledGroup group) implements WorkerMessage {}
 
   /** The rewards for the group with that id in {@link ServerMessage.Sampled}; NaN for none. */
   record Graded(long id, List<Double> rewards) implements WorkerMessage, ControlMessage {}
 
-  /** The training thread has failed. */
   record TrainingFailed(String what, Throwable cause) implements WorkerMessage {}
 
   /** A timer of the participant is due. */
@@ -403,6 +380,6 @@ public sealed interface WorkerMessage {
   /** A push could not be passed to the channel. */
   record NotSent(String reason) implements WorkerMessage {}
 
-  /** Leave the run on purpose. */
+  /** Asks the worker to leave the run in an orderly way. */
   record Stop() implements WorkerMessage {}
 }

@@ -10,7 +10,9 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the user of the bad paths between members. Used by the actor's thread. */
+/**
+ * Tells the user of network paths between members that lose packets. Used by the actor's thread.
+ */
 final class BadPaths {
   private static final Logger LOG = LoggerFactory.getLogger(BadPaths.class);
 
@@ -21,7 +23,7 @@ final class BadPaths {
   private final Consumer<String> notes;
   private final Set<Finding> named = new HashSet<>();
 
-  /** Both members of a pair usually find the same. */
+  /** The pair is unordered, because both of its members usually report the same fault. */
   private record Finding(Set<String> pair, int packets) {}
 
   BadPaths(Supplier<Stream<RegisteredWorker>> workers, Consumer<String> notes) {

@@ -80,7 +80,6 @@ final class CheckpointScheduler {
     this.savedVersion = monitor.now().version();
   }
 
-  /** Restarts the configured interval. */
   void startInterval() {
     elapsed = false;
     startInterval(Duration.ZERO);
@@ -102,7 +101,7 @@ final class CheckpointScheduler {
 
   void intervalOver() {
     overdue = due;
-    // A disk that is too slow for the interval gets a rest.
+    // If a write has lasted over half an interval, the next one is skipped to rest the disk.
     elapsed |= !inProgress || since(writingSince).compareTo(every().dividedBy(2)) < 0;
   }
 
@@ -112,7 +111,7 @@ final class CheckpointScheduler {
     due = true;
   }
 
-  /** Call it after each push. */
+  /** Whether a checkpoint should begin now. Call this after each push. */
   boolean due() {
     long version = monitor.now().version();
     if (version != seenVersion) {
@@ -140,7 +139,6 @@ final class CheckpointScheduler {
     return savedVersion;
   }
 
-  /** Whether the latest checkpoint could not be written. */
   boolean hasFailed() {
     return !failure.isEmpty();
   }
@@ -237,7 +235,6 @@ final class CheckpointScheduler {
     beingWritten.clear();
   }
 
-  /** The run's result, including the outcome of the latest checkpoint. */
   RunResult result(RunEnd end) {
     return new RunResult(end, newest, failure);
   }

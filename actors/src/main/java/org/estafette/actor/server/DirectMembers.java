@@ -24,8 +24,8 @@ final class DirectMembers {
   }
 
   /**
-   * Returns a pull's offer as the server is to see them. A guest reaches no other worker, and one
-   * beside the server has no line to spare, so they cannot exchange directly.
+   * Returns the offer that the server should see. A guest reaches no other worker, and a worker on
+   * the coordinator would save no bandwidth, so neither takes part in the direct exchange.
    */
   Pull.@Nullable Offer pulled(PeerId sender, Pull.@Nullable Offer offer) {
     if (offer == null || !offer.direct()) {
@@ -40,7 +40,6 @@ final class DirectMembers {
     return offer;
   }
 
-  /** Follows a change of the run's workers. */
   void changed() {
     if (members.stream().anyMatch(this::isGone)) {
       announce();

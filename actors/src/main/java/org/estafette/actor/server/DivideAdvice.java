@@ -13,15 +13,15 @@ import java.util.function.Predicate;
 import org.estafette.algorithm.PeerId;
 import org.estafette.training.record.Metric;
 
-/** Says once that a script's slow workers would add more if they took parts of batches. */
+/** Advises once that a script's slow workers would contribute more if they divided batches. */
 final class DivideAdvice implements Consumer<Metric> {
-  /** Steps that differ less fit into common rounds without much waiting. */
+  /** Below this ratio of step times, workers fit into common rounds without much waiting. */
   private static final double NOTABLY_SLOWER = 1.5;
 
   /** A smaller batch would hardly shorten a quicker step, which is mostly overhead. */
   private static final double SHORTEST_STEP_SECONDS = 0.05;
 
-  /** A worker's step is the median of so many rounds, since the first includes its start. */
+  /** A worker's step time is the median of this many rounds, since the first includes start-up. */
   private static final int ROUNDS = 5;
 
   private record Step(String worker, double seconds) {}
@@ -40,7 +40,7 @@ final class DivideAdvice implements Consumer<Metric> {
     }
   }
 
-  /** The advice, the first time that it is due. */
+  /** Returns the advice, only once and only if it applies. */
   Optional<String> due(Predicate<PeerId> couldDivide) {
     List<Step> known =
         latest.entrySet().stream()

@@ -35,7 +35,7 @@ final class Evaluator implements ModelEvaluator {
         new ModelAt(parameters.vector(), version, tokens), parameters::close, config, last);
   }
 
-  /** The same for a composite model, whose state it closes. */
+  /** Validates a composite model, and closes its state. */
   CompletionStage<@Nullable Validation> validate(
       ModelState state, long version, long tokens, RunConfig config, boolean last) {
     return validate(new ModelAt(state, version, tokens), state::close, config, last);
@@ -56,7 +56,6 @@ final class Evaluator implements ModelEvaluator {
         executor);
   }
 
-  /** See {@link Validator#validateUntrained}. */
   CompletionStage<Validation> validateUntrained(RunConfig config, Consumer<Validation> early) {
     return CompletableFuture.supplyAsync(
         () -> Cancellation.call(() -> closed, () -> validator.validateUntrained(config, early)),

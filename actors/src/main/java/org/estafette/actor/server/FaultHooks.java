@@ -8,16 +8,13 @@ import org.estafette.algorithm.PeerId;
 
 /** Callbacks from the run's actor to fault injection. */
 public interface FaultHooks {
-  /** For a run without faults. */
   FaultHooks NONE = new FaultHooks() {};
 
   /** The run's actor has started; {@code me} delivers fault messages to it. */
   default void serving(Consumer<ServerMessage> me) {}
 
-  /** A worker is registered. */
   default void joined(RegisteredWorker worker, NodeFacts facts) {}
 
-  /** That incarnation of the worker is gone. */
   default void left(PeerId worker, int incarnation) {}
 
   /** The model has this version. Called after every message. */
@@ -29,7 +26,6 @@ public interface FaultHooks {
   /** Blocks the calling actor for this long, or until the node ends. */
   default void freeze(double seconds) {}
 
-  /** Kills the server's process. */
   default void crash() {}
 
   /** The run is ending: no more faults. */

@@ -20,13 +20,13 @@ import org.estafette.training.record.Metric;
  * the scheduler an infinite speed. Used by the actor's thread.
  */
 final class GuestClaims implements Consumer<Metric> {
-  /** No step has more tokens, and sums of such steps are far from an overflow. */
+  /** No real step has more tokens, and sums of such steps are far from an overflow. */
   private static final long MOST_OF_STEP = 1L << 30;
 
   /** A guest may have a larger batch than the leading scripts, but not by more than this factor. */
   private static final int MOST_OVERSIZE = 64;
 
-  /** Until these have pushed, the run is taken to have at least so many steps. */
+  /** Until a leading script has pushed, the run is assumed to have at least this many steps. */
   private static final int FEWEST_STEPS = 10;
 
   private static final double SHORTEST_STEP = 1e-6;
@@ -40,7 +40,7 @@ final class GuestClaims implements Consumer<Metric> {
   private double ofBatch;
 
   /**
-   * @param leads see {@link ScriptEndings#leads}
+   * @param leads whether a worker's script decides the run's loops
    * @param limit the tokens after which the run ends; {@link Long#MAX_VALUE} if they don't end it
    */
   GuestClaims(WorkerRegistry workers, Predicate<RegisteredWorker> leads, LongSupplier limit) {
@@ -59,7 +59,7 @@ final class GuestClaims implements Consumer<Metric> {
     }
   }
 
-  /** The message as it counts. The result takes over its leases. */
+  /** The message with a guest's claims clamped. The result takes over the message's leases. */
   ServerMessage bound(ServerMessage message) {
     return switch (message) {
       case ServerMessage.Deliver m -> new ServerMessage.Deliver(bound(m.update()));
@@ -97,7 +97,7 @@ final class GuestClaims implements Consumer<Metric> {
     };
   }
 
-  /** A worker that has left may have been one. */
+  /** A worker that has already left may have been a guest. */
   private boolean mayBeGuest(int slot) {
     RegisteredWorker worker = workers.find(new PeerId(slot));
     return worker == null || worker.guest();
@@ -144,7 +144,7 @@ final class GuestClaims implements Consumer<Metric> {
     return Math.min(claimed, Math.max(0, steps) * ofStep);
   }
 
-  /** A time that is negative or NaN counts as unknown, or has the report refused. */
+  /** A negative time becomes NaN, which counts as unknown or gets the report refused. */
   private static double seconds(int steps, double claimed) {
     return claimed >= 0
         ? Math.clamp(claimed, SHORTEST_STEP * Math.max(1, steps), LONGEST_ROUND)

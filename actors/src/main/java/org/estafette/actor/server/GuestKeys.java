@@ -24,7 +24,6 @@ final class GuestKeys {
   private final WorkerRegistry workers;
   private final double patience;
 
-  /** The latest worker with each key. */
   private final Map<String, Holder> holders = new HashMap<>();
 
   private final Map<String, Wait> waits = new HashMap<>();
@@ -34,7 +33,7 @@ final class GuestKeys {
     this.patience = TIMEOUTS * workerTimeout.toNanos() / 1e9;
   }
 
-  /** Whether that worker may have its key now. It repeats its registration until it is answered. */
+  /** Whether the worker may have its key now. It repeats its registration until it is answered. */
   boolean admits(ServerMessage.Register m, double now) {
     Holder holder = holders.get(m.key());
     if (m.endpoint().guest() == 0
@@ -55,14 +54,13 @@ final class GuestKeys {
     return false;
   }
 
-  /** A worker has registered. */
   void registered(RegisteredWorker worker, NodeFacts facts) {
     waits.remove(worker.key());
     Holder former = holders.put(worker.key(), new Holder(worker, facts));
     if (former != null
         && former.worker().guest()
         && !former.worker().actor().equals(worker.actor())) {
-      // The gateway lets a guest speak for a slot until it hears this, also after it has left.
+      // The gateway lets a guest speak for a slot until it is replaced, even after it has left.
       workers.replace(former.worker());
     }
   }

@@ -9,20 +9,20 @@ import org.estafette.actor.control.RegisteredWorker;
  * pushing its round or ending its script, so no other timeout would end the wait.
  */
 final class GuestPatience {
-  /** As many worker timeouts as the code after a script's loop gets at the end of a run. */
+  /** The least wait in worker timeouts, which equals that for the code after a script's loop. */
   private static final int TIMEOUTS = 30;
 
-  /** A round may take so many times as long as the run has ever needed for one. */
+  /** A guest's round may take this many times as long as the run's longest so far. */
   private static final int SLOWER = 10;
 
-  /** A model and a push get the time that they need at 1 Mbit/s. */
+  /** The wait includes the transfer of a model and a push at 1 Mbit/s. */
   private static final double SLOW_BYTES_PER_SECOND = 125_000;
 
   private final double least;
   private long steps;
   private double lastAt = Double.NaN;
 
-  // These count the seconds since the run last counted a step.
+  // The seconds since the last counted step: of normal work, and of waiting for guests alone.
   private double working;
   private double heldUp;
 

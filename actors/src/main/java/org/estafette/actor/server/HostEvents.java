@@ -4,7 +4,7 @@ import akka.actor.typed.ActorRef;
 import org.estafette.actor.host.Hosts;
 import org.estafette.actor.protocol.ServerMessage;
 
-/** Passes on what the hosts have to tell the run itself. */
+/** Passes the hosts' fault reports and failures on to the run. */
 record HostEvents(RunActor.Setup setup, ActorRef<ServerMessage> run) implements Hosts.Observer {
   @Override
   public void faultReported(long id, long met) {

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.estafette.algorithm.PeerId;
 
 /**
- * The rounds for which an interrupted job waits. Its workers have probably had the same signal, and
- * leave after their next push. One that pushes twice has not.
+ * The rounds for which an interrupted run waits. Its workers have probably had the same signal, and
+ * leave after their next push. A worker that pushes twice has not, and is no longer awaited.
  */
 final class LastRounds {
   private final Map<PeerId, Integer> pushesLeft = new HashMap<>();

@@ -14,11 +14,11 @@ import org.estafette.training.monitor.Line;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the speed of workers' lines with padded pings. Exchanges cannot tell whose line is slow,
- * since all of them travel at once, and a worker that is left out has none.
+ * Measures the bandwidth of workers' links with padded pings. Exchanges cannot show which link is
+ * slow, since they all travel at once, and a worker that is left out takes part in none.
  */
 final class LineProbes {
-  /** A control message may have 256 KiB, and this takes 10 ms there and back at 100 Mbit/s. */
+  /** A control message may have 256 KiB. This size takes 10 ms there and back at 100 Mbit/s. */
   private static final int MOST_BYTES = 64 << 10;
 
   private static final int LEAST_BYTES = 16 << 10;
@@ -28,7 +28,7 @@ final class LineProbes {
 
   private static final double SECONDS_BETWEEN_PROBES = 30;
 
-  /** The most of a slow line's time that repeated probes may take. */
+  /** The largest share of a slow link's time that repeated probes may take. */
   private static final double SHARE_OF_LINE = 0.01;
 
   private static final double SHORTEST_SECONDS = 1e-4;
@@ -43,22 +43,19 @@ final class LineProbes {
     double sentAt = Double.NEGATIVE_INFINITY;
   }
 
-  /**
-   * A probe for a small model is no longer than its update in one bit, which the line must carry
-   * too.
-   */
+  /** Within its limits, a probe is as long as a 1-bit update, which the link must carry anyway. */
   LineProbes(long parameters) {
     this.bytes = Math.clamp(parameters / Byte.SIZE, LEAST_BYTES, MOST_BYTES);
   }
 
-  /** Random, so that compression cannot shorten it by much. */
+  /** The padding is random, so that compression cannot shorten it by much. */
   String padding() {
     byte[] random = new byte[bytes / 4 * 3];
     ThreadLocalRandom.current().nextBytes(random);
     return Base64.getEncoder().encodeToString(random);
   }
 
-  /** The one of these workers to probe now, so that probes share no line; null if none is due. */
+  /** The next worker to probe; null if none is due. One at a time, so that probes share no link. */
   @Nullable PeerId next(Collection<PeerId> wanted, double now) {
     PeerId next =
         wanted.stream()
@@ -81,7 +78,7 @@ final class LineProbes {
     return workers.computeIfAbsent(worker, _ -> new Probed());
   }
 
-  /** A probe is back, and has taken so many seconds more than a plain ping. */
+  /** Records a probe that has taken this many seconds longer than a plain ping. */
   void returned(PeerId worker, double seconds) {
     Deque<Double> speeds = of(worker).speeds;
     speeds.add(2 * bytes / Math.max(SHORTEST_SECONDS, seconds));
@@ -90,12 +87,12 @@ final class LineProbes {
     }
   }
 
-  /** A plain ping is back. Queues on a full line only ever delay it, so the quickest counts. */
+  /** Records a plain ping. Queues on a busy link only ever add delay, so the quickest counts. */
   void pinged(PeerId worker, double seconds) {
     of(worker).roundTrip = Math.min(of(worker).roundTrip, seconds);
   }
 
-  /** Null until the worker's line has been probed. */
+  /** The worker's link; null until it has been probed. */
   @Nullable Line line(PeerId worker) {
     double speed = bytesPerSecond(worker);
     double roundTrip = of(worker).roundTrip;

@@ -11,8 +11,8 @@ import org.estafette.training.monitor.LineAdvice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings together what the scheduler and the pings have measured: tells the scheduler what
- * processors take, and the user what holds the run back. Used by the actor's thread.
+ * Combines the scheduler's measurements with the pings'. It tells the scheduler the processor time
+ * of exchanges, and the user what slows the run down. Used by the actor's thread.
  */
 final class LineReview {
   private final ModelLinks model;

@@ -40,7 +40,7 @@ final class LinkMonitor {
   private final LineProbes probes;
 
   /**
-   * @param before what the earlier incarnations have sent and received
+   * @param before the traffic of the worker's earlier incarnations
    */
   private record Link(RegisteredWorker worker, WorkerLink before, Deque<Double> roundTrips) {}
 
@@ -54,7 +54,6 @@ final class LinkMonitor {
     this.nanos = nanos;
   }
 
-  /** Begins to follow a worker. */
   void joined(RegisteredWorker worker) {
     WorkerLink known = machines.link(worker.id());
     WorkerLink before = known == null ? new WorkerLink(null, 0, 0, null) : known;
@@ -72,10 +71,10 @@ final class LinkMonitor {
   }
 
   /**
-   * Also tells the workers that the run does not use why that is so.
+   * Pings all workers, and tells the unused ones why the run goes on without them.
    *
    * @param roundToEnd see {@link WorkerMessage.Ping}
-   * @param slow the workers whose lines are worth a probe
+   * @param slow the workers whose links are worth a probe
    */
   void pingAll(
       Function<PeerId, String> whyUnused, ToLongFunction<PeerId> roundToEnd, List<PeerId> slow) {
@@ -98,7 +97,7 @@ final class LinkMonitor {
                 nanos.getAsLong(), whyUnused.isEmpty() ? null : whyUnused, padding, roundToEnd));
   }
 
-  /** Null until the worker's line has been probed. */
+  /** The worker's link; null until it has been probed. */
   @Nullable Line line(PeerId worker) {
     return isBeside(worker) ? Line.NONE : links.containsKey(worker) ? probes.line(worker) : null;
   }

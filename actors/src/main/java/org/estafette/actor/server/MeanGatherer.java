@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * after the same round.
  */
 final class MeanGatherer implements AutoCloseable {
-  /** The name of the timer that ends the wait for answers. */
   static final String TIMER = "gather";
 
   /** When the workers are to send their parameters. */
@@ -49,7 +48,6 @@ final class MeanGatherer implements AutoCloseable {
 
   private long lastRequestId;
 
-  /** The pending request for parameters; null if there is none. */
   private @Nullable ParameterCollection collection;
 
   /**
@@ -66,12 +64,12 @@ final class MeanGatherer implements AutoCloseable {
     this.gathered = gathered;
   }
 
-  /** A worker has reported a round, which a pending request may wait for; see {@link #check}. */
+  /** Records a worker's round. Call {@link #check} next, since a request may be waiting for it. */
   void reached(int slot, long round) {
     rounds.merge(slot, round, Math::max);
   }
 
-  /** A round has taken that long, and so may the rounds that a request waits for. */
+  /** Records a round's duration, by which the timeout of a request grows. */
   void roundTook(double seconds) {
     longestRound = Math.max(seconds, 0.9 * longestRound);
   }
@@ -86,12 +84,10 @@ final class MeanGatherer implements AutoCloseable {
     return rounds.values().stream().mapToLong(Long::longValue).max().orElse(0);
   }
 
-  /** Whether a request waits for answers. */
   boolean isPending() {
     return collection != null;
   }
 
-  /** The workers whose answers are missing. */
   List<PeerId> missing() {
     return collection == null
         ? List.of()
@@ -178,7 +174,6 @@ final class MeanGatherer implements AutoCloseable {
     }
   }
 
-  /** Gives up the pending request, if there is one. */
   void drop() {
     if (collection != null) {
       collection.close();

@@ -66,7 +66,7 @@ final class MeanModel implements ModelSource {
   /** The round from which the final parameters are taken; later rounds do not count. */
   private long lastRound;
 
-  /** Whether workers have completed rounds since they answered. */
+  /** Whether workers have completed rounds since the last mean was taken. */
   private boolean outdated = true;
 
   /** Whether the pending mean must be saved, because it may soon be the only copy of the model. */
@@ -134,8 +134,6 @@ final class MeanModel implements ModelSource {
       driver.tick();
     }
   }
-
-  // Workers.
 
   @Override
   public void welcome(RegisteredWorker worker) {
@@ -207,8 +205,6 @@ final class MeanModel implements ModelSource {
             + workers.all().size();
   }
 
-  // Messages.
-
   @Override
   public void on(ServerMessage message) {
     switch (message) {
@@ -278,8 +274,6 @@ final class MeanModel implements ModelSource {
     }
   }
 
-  // The mean.
-
   @Override
   public @Nullable ServerState current(boolean now) {
     if (now && pausable.paused()) {
@@ -298,7 +292,7 @@ final class MeanModel implements ModelSource {
     return safe;
   }
 
-  /** Returns whether the mean has all rounds, and asks for a new one if not. */
+  /** Returns whether the mean holds all rounds, and asks for a new mean if it does not. */
   private boolean saveInMean() {
     gatherer.dropUnlessImmediate();
     outdated |= answered && driver.inMean().rounds() != monitor.now().version();
@@ -371,7 +365,7 @@ final class MeanModel implements ModelSource {
     }
   }
 
-  /** The run goes on from its last mean, so the workers' models are of no use any more. */
+  /** The run goes back to its last mean, so the workers' newer models are of no use. */
   private void backAtMean() {
     gatherer.drop();
     outdated = false;
@@ -399,8 +393,6 @@ final class MeanModel implements ModelSource {
   public boolean atRest() {
     return true;
   }
-
-  // Budget and end.
 
   @Override
   public boolean finished() {
@@ -460,7 +452,6 @@ final class MeanModel implements ModelSource {
     return state;
   }
 
-  /** The mean that was gathered last. */
   @Override
   public @Nullable ServerState salvage() {
     return state;

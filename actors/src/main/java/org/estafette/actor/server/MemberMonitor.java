@@ -46,7 +46,7 @@ final class MemberMonitor {
   private final Newest<Address> leaving = new Newest<>(REMEMBERED, node -> {});
   private final Newest<Address> unreachable = new Newest<>(REMEMBERED, node -> {});
 
-  /** Those that were downed although they could be reached, as by an operator. */
+  /** The nodes that were downed although they could be reached, as by an operator. */
   private final Newest<Address> downed = new Newest<>(REMEMBERED, node -> {});
 
   /** Members that have registered a worker. */
@@ -73,7 +73,7 @@ final class MemberMonitor {
     /**
      * The cause that the worker itself has reported, or the gateway for a guest.
      *
-     * @param complete whether the reason needs no introduction, like that of a guest or a chain
+     * @param complete whether the reported failure is shown without a prefix
      */
     static Cause reported(ServerMessage.Deregister m, boolean complete) {
       String failure = m.failure();
@@ -182,7 +182,7 @@ final class MemberMonitor {
     }
   }
 
-  /** A node that is killed cannot say why it failed. */
+  /** Reports a node that left without a worker, because a killed node cannot say why it failed. */
   private void goneWithoutWorker(Member member, String node) {
     for (String role : member.getRoles()) {
       String key =
@@ -196,7 +196,7 @@ final class MemberMonitor {
     }
   }
 
-  /** The coordinator reports the failures of its own workers in more detail. */
+  /** Skips the coordinator's own workers, whose failures are reported elsewhere in more detail. */
   void on(ServerMessage.NodeFailed m) {
     failed.add(m.key());
     if (!RegisteredWorker.startedByRun(m.key())) {
@@ -258,12 +258,10 @@ final class MemberMonitor {
     return text(node.hasGlobalScope() ? node : self);
   }
 
-  /** {@code host:port} of this node. */
   String self() {
     return text(self);
   }
 
-  /** {@code host:port} of a node. */
   static String text(Address node) {
     return node.host().get() + ":" + node.port().get();
   }

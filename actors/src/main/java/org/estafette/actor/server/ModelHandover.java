@@ -85,12 +85,12 @@ final class ModelHandover {
     }
   }
 
-  /** The workers that the model has not reached. */
+  /** Stops waiting for the worker that the model could not be sent to, and returns it. */
   Collection<RegisteredWorker> failed(ServerMessage.HandoverFailed m) {
     return giveUp(m.id(), m.slot(), m.reason());
   }
 
-  /** The workers that have not confirmed it in time. */
+  /** Stops waiting for the workers that have not confirmed the model in time, and returns them. */
   Collection<RegisteredWorker> overdue(ServerMessage.HandoverOverdue m) {
     return giveUp(m.id(), -1, "no confirmation came");
   }
@@ -108,12 +108,10 @@ final class ModelHandover {
     unconfirmed.remove(worker);
   }
 
-  /** The workers that have yet to confirm the model. */
   List<PeerId> unconfirmed() {
     return unconfirmed.stream().map(RegisteredWorker::id).toList();
   }
 
-  /** Whether a worker has yet to confirm the model. */
   boolean inProgress() {
     return !unconfirmed.isEmpty();
   }

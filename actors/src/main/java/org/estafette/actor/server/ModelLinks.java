@@ -10,12 +10,12 @@ public interface ModelLinks {
     return "";
   }
 
-  /** What the workers' exchanges take. */
+  /** The measured durations of the workers' exchanges. */
   default ExchangeTimes exchangeTimes() {
     return ExchangeTimes.NONE;
   }
 
-  /** A worker has said what its processor takes for an exchange. */
+  /** Records the processor time that a worker reports for an exchange. */
   default void computes(PeerId worker, double seconds) {}
 
   /** The seconds that the coordinator's processor takes for an exchange with that worker. */
@@ -23,12 +23,12 @@ public interface ModelLinks {
     return 0;
   }
 
-  /** The share of a push and an answer that an exchange puts on the worker's line. */
+  /** The share of a push and an answer that an exchange puts on the worker's link. */
   default double load(PeerId worker) {
     return 1;
   }
 
-  /** The last of a worker's rounds that should end after their present step; 0 for none. */
+  /** The number of the worker's last round that should end after its current step; 0 for none. */
   default long roundToEnd(PeerId worker) {
     return 0;
   }

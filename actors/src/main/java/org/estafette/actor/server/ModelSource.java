@@ -25,7 +25,7 @@ public interface ModelSource
     /** Completes the reply when the next checkpoint is written, or has failed. */
     void save(CompletableFuture<Reply> reply);
 
-    /** The monitor's counts are those of an earlier version again. */
+    /** Reports that the run's progress has gone back to that of an earlier version. */
     void wentBack();
   }
 
@@ -40,7 +40,7 @@ public interface ModelSource
 
   /** An extension with servers of its own offers this as a service. */
   interface Provider {
-    /** Empty if the run does not concern it. */
+    /** The extension's source; empty if the run does not use the extension. */
     Optional<ModelSource> source(Setup setup);
   }
 

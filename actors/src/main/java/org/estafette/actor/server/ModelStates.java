@@ -35,8 +35,8 @@ public interface ModelStates {
   Lease hold(FlatVector vector);
 
   /**
-   * Those of these workers that may go, since their steps are safe. They take no more steps. If
-   * they are the last that train the model, {@link #last} is brought up to date first.
+   * Returns those of the workers whose steps are safe, and which take no more steps. If they are
+   * the last that train the model, {@link #last} is brought up to date first.
    */
   default List<PeerId> settle(List<PeerId> going) {
     return going;

@@ -7,17 +7,17 @@ import org.estafette.algorithm.ledger.LoopLedger;
 
 /** The steps of a run, as a {@link ModelSource} assigns and counts them. */
 public interface ModelSteps {
-  /** The workers that owe a round, if that is known. The others may only be waiting for them. */
+  /** The workers that owe a push, if that is known. The others may only be waiting for them. */
   default List<PeerId> busy() {
     return List.of();
   }
 
-  /** What keeps training from beginning or ending, after "waiting for"; empty for nothing. */
+  /** What keeps training from beginning or ending, to follow "waiting for"; empty for nothing. */
   default String awaited() {
     return "";
   }
 
-  /** Keeps a first common round from beginning while the run waits for nodes, or lets it begin. */
+  /** Holds the first common round while the run waits for nodes, or releases it. */
   default void holdStart(boolean hold) {}
 
   /** Whether the token budget is used up. */
@@ -26,10 +26,10 @@ public interface ModelSteps {
   /** Tokens trained so far; the budget cannot be set below them. */
   long tokens();
 
-  /** The budget has changed; it is more than {@link #tokens}. */
+  /** Sets a new budget, which exceeds {@link #tokens}. */
   void budget(long tokens);
 
-  /** The account of the steps that scripts share; empty unless they take them from a queue. */
+  /** The ledger of the steps that scripts share; empty unless they take them from one queue. */
   default Optional<LoopLedger> loops() {
     return Optional.empty();
   }
@@ -37,14 +37,12 @@ public interface ModelSteps {
   /** Hands out the steps that a change of its {@link #loops} has made available. */
   default void loopsChanged() {}
 
-  /**
-   * Whether pushes that count are still on their way between the workers, which takes only moments.
-   */
+  /** Whether counted pushes are still in a direct exchange, which takes only moments. */
   default boolean isExchanging() {
     return false;
   }
 
-  /** Whether steps count that workers have yet to send in some parameters. */
+  /** Whether any counted steps are still missing from some of the model's parameters. */
   default boolean holdsBack() {
     return false;
   }

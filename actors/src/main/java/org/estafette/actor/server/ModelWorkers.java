@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Who trains the model of a run: what a {@link ModelSource} is told of workers that come and go.
  */
 public interface ModelWorkers {
-  /** Whether a worker can register now; otherwise this keeps the message for later. */
+  /** Whether a worker can register now. If not, the source keeps the message for later. */
   default boolean admits(ServerMessage.Register registration) {
     return true;
   }
@@ -24,10 +24,9 @@ public interface ModelWorkers {
   /** Tells a worker that it is registered. Repeated until the worker has received it. */
   void welcome(RegisteredWorker worker);
 
-  /** See {@link Members#admit}. It is called before the worker is welcomed. */
+  /** Called before the worker is welcomed; see {@link Members#admit}. */
   default void admit(PeerId worker, boolean ownData, boolean divides) {}
 
-  /** See {@link Members#extraSteps}. */
   default void extraSteps(boolean extra) {}
 
   /** A worker has joined; it was welcomed before. */
@@ -36,7 +35,7 @@ public interface ModelWorkers {
   /** A worker has left, or was lost. It is no longer in the registry. */
   void left(RegisteredWorker worker);
 
-  /** The same for a source to which it matters whether the worker left on purpose. */
+  /** Overridden by sources to which it matters whether the worker left on purpose. */
   default void left(RegisteredWorker worker, boolean orderly) {
     left(worker);
   }
@@ -46,6 +45,5 @@ public interface ModelWorkers {
     return false;
   }
 
-  /** Releases a worker from quarantine. */
   RunControl.Reply release(ServerMessage.ReleaseWorker request);
 }

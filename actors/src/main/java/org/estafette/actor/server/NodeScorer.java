@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * Has a node measure a language model that this machine cannot compute. The node gets the
  * parameters once, and then one request for each batch, so another can take over at any batch.
  *
- * <p>A node that shows the checksum of the run's held-out data reads its own copy. Any other is
- * sent the tokens, if the run serves its data.
+ * <p>A node that shows the checksum of the run's held-out data reads its own copy. Any other node
+ * is sent the tokens, if the run serves its data.
  */
 final class NodeScorer implements Scorer {
   private static final Logger LOG = LoggerFactory.getLogger(NodeScorer.class);
@@ -44,22 +44,24 @@ final class NodeScorer implements Scorer {
   /** The workers of the run. Any method throws a CancellationException once the run is over. */
   interface Nodes {
     /**
-     * A worker that can validate; it may have to join first.
+     * A worker that can validate, which may have to join first.
      *
      * @throws java.util.concurrent.CancellationException if there is none
      */
     RegisteredWorker choose(Set<RegisteredWorker> failed);
 
-    /** The answer to the request that is made from an id; null if the worker has left. */
+    /**
+     * Sends the request, built from a new id, and returns the answer; null if the worker has left.
+     */
     @Nullable Evaluated ask(RegisteredWorker worker, LongFunction<ForScorer> request);
 
-    /** The same for parameters that it is to load. */
+    /** Sends parameters for the worker to load, and returns the answer; null if it has left. */
     @Nullable Evaluated send(RegisteredWorker worker, Float32Vector parameters);
 
-    /** Whether it should measure its own copy of the model in their place, to spare its line. */
+    /** Whether the worker should measure its own copy of the model, to save the transfer. */
     boolean copyWillDo(RegisteredWorker worker, Float32Vector parameters);
 
-    /** Lets it free them. */
+    /** Lets the worker free the parameters. */
     void unload(RegisteredWorker worker);
   }
 
@@ -72,7 +74,7 @@ final class NodeScorer implements Scorer {
     }
   }
 
-  /** The worker has left, so the question is still open. */
+  /** The worker has left without an answer, which is no failure worth a warning. */
   private static final class Left extends Unusable {
     private static final long serialVersionUID = 1L;
 
@@ -90,7 +92,7 @@ final class NodeScorer implements Scorer {
   private @Nullable Float32Vector parameters;
   private String digest = "";
 
-  /** The worker that has these parameters. */
+  /** The worker that has loaded the parameters. */
   private @Nullable RegisteredWorker loaded;
 
   private boolean hasCopy;
@@ -168,7 +170,7 @@ final class NodeScorer implements Scorer {
     Evaluated answer =
         onNode(worker -> {
           List<Integer> rest = sendAllButLast(worker, Arrays.stream(prompt));
-          // A sample that fails is no reason to take the validation from the node.
+          // A failed text sample is no reason to move the validation to another node.
           return present(
               nodes.ask(
                   worker,
@@ -187,7 +189,7 @@ final class NodeScorer implements Scorer {
     return text.stream().mapToInt(Integer::intValue).toArray();
   }
 
-  /** Returns the piece that is to go with the request itself. */
+  /** Sends the tokens in pieces, and returns the last piece, which goes with the request itself. */
   private List<Integer> sendAllButLast(RegisteredWorker worker, IntStream tokens) {
     List<Integer> rest = tokens.boxed().toList();
     while (rest.size() > ForScorer.MAX_TOKENS) {
@@ -198,7 +200,7 @@ final class NodeScorer implements Scorer {
     return List.copyOf(rest);
   }
 
-  /** Tries one worker after another. */
+  /** Runs the work on one worker after another until it succeeds. */
   private <T> T onNode(Function<RegisteredWorker, T> work) {
     while (true) {
       RegisteredWorker worker = loaded == null ? nodes.choose(failed) : loaded;
@@ -218,7 +220,7 @@ final class NodeScorer implements Scorer {
     }
   }
 
-  /** The request comes first, because a frame could overtake the worker's registration. */
+  /** The request precedes the parameters, which could otherwise overtake the registration. */
   private void prepare(RegisteredWorker worker) {
     boolean toMake = isUntrained();
     Float32Vector model = Objects.requireNonNull(parameters, "nothing is loaded");
@@ -248,9 +250,9 @@ final class NodeScorer implements Scorer {
   }
 
   /**
-   * Whether the worker has the run's batch of that index.
+   * Whether the worker has the run's held-out batch of that index.
    *
-   * @throws Unusable if it has not, and may not see it
+   * @throws Unusable if it does not, and may not be sent the batch
    */
   private boolean showsCopy(Evaluated answer, int index) {
     boolean same = Objects.equals(scored(answer).checksum(), batches.checksum(index));
@@ -287,7 +289,7 @@ final class NodeScorer implements Scorer {
     return scored;
   }
 
-  /** Only score and terms are the node's word. The loss of a model that has diverged is NaN. */
+  /** Takes only the score and the number of terms from the node. A diverged model's loss is NaN. */
   private static Measurement measurement(Evaluated answer, List<Batch> of) {
     long tokens = of.stream().mapToLong(Batch::unpadded).sum();
     long terms = scored(answer).terms();
@@ -338,7 +340,7 @@ final class NodeScorer implements Scorer {
 
   /**
    * Runs a validation that uses this scorer on a thread of its own, since it may wait for long.
-   * Afterwards its node frees the parameters, and those that have failed get another try.
+   * Afterwards the node frees the parameters, and workers that have failed get another try.
    */
   void runValidation(Runnable validation) {
     Runnable whole =
@@ -356,7 +358,7 @@ final class NodeScorer implements Scorer {
     Thread.ofPlatform().daemon().name("estafette-validation").start(whole);
   }
 
-  /** The nodes are about to end. */
+  /** There is nothing to free, since the nodes end with the run. */
   @Override
   public void close() {}
 }

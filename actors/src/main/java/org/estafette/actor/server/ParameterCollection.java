@@ -47,7 +47,6 @@ final class ParameterCollection implements AutoCloseable {
     return true;
   }
 
-  /** Stops waiting for this worker. */
   void skip(int slot, int incarnation) {
     missing.remove(slot, incarnation);
   }

@@ -35,7 +35,6 @@ final class ParameterMean implements AutoCloseable {
     }
   }
 
-  /** Workers added so far. */
   int count() {
     return count;
   }

@@ -54,7 +54,7 @@ final class PeerDriver {
    */
   private final Deque<RegisteredWorker> rejoining = new ArrayDeque<>();
 
-  /** The most steps that a round has been given. */
+  /** The most steps that any round has been assigned. */
   private int mostSteps;
 
   /**
@@ -100,7 +100,6 @@ final class PeerDriver {
     this.mostSteps = setup.config().localSteps().count();
   }
 
-  /** The group that welcomes workers, and tells them who is live. */
   PeerGroup group() {
     return group;
   }
@@ -114,8 +113,6 @@ final class PeerDriver {
         .forEach(PeerDriver::tellLeftOut);
   }
 
-  // Workers that come and go.
-
   void joined(RegisteredWorker worker) {
     membership.joined(worker.id(), Double.NaN);
     group.joined(worker);
@@ -126,7 +123,6 @@ final class PeerDriver {
     ledger.leaving(PeerId.worker(m.slot()), m.idle(), now());
   }
 
-  /** The workers that wait to be released. */
   List<PeerId> leaving() {
     return ledger.leaving();
   }
@@ -136,12 +132,11 @@ final class PeerDriver {
     return ledger.settle(paused, now());
   }
 
-  /** Tells a worker that it may leave. */
   void release(PeerId worker) {
     tell(worker, new WorkerMessage.MayLeave());
   }
 
-  /** Tells a script with its own share of the batches that its empty rounds can end. */
+  /** Tells a script with a fixed share of the batches that it can stop taking empty rounds. */
   void excuse(PeerId id) {
     RegisteredWorker worker = workers.find(id);
     if (worker != null && !setup.parts().feed().queued()) {
@@ -177,9 +172,7 @@ final class PeerDriver {
     return membership.exchangeTimes();
   }
 
-  // Reports.
-
-  /** Whether a round can have had that many steps. Only those of shared data are assigned. */
+  /** Whether a round can have had that many steps, judged by the longest that was ordered. */
   boolean hasOrdered(int steps) {
     return steps <= mostSteps;
   }
@@ -217,7 +210,7 @@ final class PeerDriver {
         m.receipt().share());
   }
 
-  /** A worker is in the steps of a long round, so its message is not lost. */
+  /** A worker is still in a long round, so its neighbours should not take its message as lost. */
   void onStillTraining(ServerMessage.StillTraining m) {
     PeerId worker = PeerId.worker(m.slot());
     if (workers.holds(worker, m.incarnation()) && membership.isAwaited(worker)) {
@@ -270,8 +263,6 @@ final class PeerDriver {
     }
   }
 
-  // The work that a mean holds.
-
   /** Tells the ledger that a mean is being gathered; returns the workers to ask for it. */
   List<RegisteredWorker> beginMean() {
     List<RegisteredWorker> asked =
@@ -280,7 +271,6 @@ final class PeerDriver {
     return asked;
   }
 
-  /** See {@link PeerLedger#endMean}. */
   PeerProgress endMean(Map<PeerId, Long> averaged) {
     return ledger.endMean(averaged);
   }
@@ -290,33 +280,25 @@ final class PeerDriver {
     return ledger.inMean();
   }
 
-  /** See {@link PeerLedger#dispensable}. */
   Optional<List<PeerId>> dispensable(List<PeerId> going) {
     return ledger.dispensable(going);
   }
 
-  /** See {@link PeerLedger#allGo}. */
   void allGo() {
     ledger.allGo();
   }
-
-  // Assignments.
 
   RunCoordinator coordinator() {
     return ledger.coordinator();
   }
 
-  /** See {@link PeerLedger#resize}. */
   void resize(long batches) {
     ledger.resize(batches, now());
   }
 
-  /** See {@link ModelSource#loops}. */
   Optional<LoopLedger> loops() {
     return setup.parts().feed().queued() ? Optional.of(new OfScripts()) : Optional.empty();
   }
-
-  // Decisions.
 
   private void tell(PeerId worker, WorkerMessage message) {
     RegisteredWorker to = workers.find(worker);
@@ -353,7 +335,7 @@ final class PeerDriver {
       return (double) coordinator().samplesDone() / Loop.UNITS;
     }
 
-    /** Only the mean of the workers' steps is known. */
+    /** Estimates a worker's steps as the mean over all workers, since only the total is known. */
     @Override
     public long stepsOf(PeerId worker) {
       return monitor.now().localSteps() / setup.config().workers().count();

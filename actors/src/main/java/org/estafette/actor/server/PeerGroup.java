@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the workers of a run without a server who is live, under a new generation after each
- * change, and where a new worker gets its first parameters. Used by the actor's thread.
+ * change, and from where a new worker gets its first parameters. Used by the actor's thread.
  */
 final class PeerGroup {
   /** Workers of a node that is unreachable for this long are removed; they may register again. */

@@ -8,10 +8,8 @@ package org.estafette.actor.server;
  * @param version of the model
  */
 public record ResumePosition(double seconds, long version) {
-  /** For a new run. */
   public static final ResumePosition START = new ResumePosition(0, 0);
 
-  /** The component-wise maximum of this position and the given one. */
   public ResumePosition max(double otherSeconds, long otherVersion) {
     return new ResumePosition(Math.max(seconds, otherSeconds), Math.max(version, otherVersion));
   }

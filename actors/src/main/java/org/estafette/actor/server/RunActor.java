@@ -65,12 +65,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /**
    * What the actor needs.
    *
-   * @param parts of the run, with the configuration that it started with
-   * @param port for tensors
-   * @param log the progress, status and clock of the run
-   * @param checkpoints of the run
-   * @param faults the fault injection of the run
-   * @param hosts that hold parts of the model; the actor begins and closes this
+   * @param parts the run's parts, with the configuration that it started with
+   * @param hosts the nodes that hold parts of the model; the actor starts and closes this
    * @param servesData whether any node may read the run's data
    */
   public record Setup(
@@ -84,11 +80,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       Hosts hosts,
       BooleanSupplier servesData) {
     /**
-     * Which run the actor serves, and from where.
+     * Which run the actor serves, and from which state.
      *
-     * @param run number of the run
      * @param resume state to resume from, whose vectors the actor takes over; null for a new run
-     * @param origin name and folder of the run
      * @param generation claimed for this actor; writes and messages of earlier ones are refused
      * @param hasWorkers whether this node starts workers, which may register later than others
      */
@@ -100,7 +94,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         boolean hasWorkers) {}
 
     /**
-     * How it hands over at its end.
+     * How the actor reports its end.
      *
      * @param result completed when the run has ended and its last checkpoint is written
      * @param salvaging held while an actor that stops before the run has ended saves its state
@@ -361,7 +355,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         .tell(Receptionist.register(ServerMessage.KEY, context.getSelf()));
   }
 
-  /** Parts that are made before the members call them only later. */
+  /**
+   * Callbacks that are created before {@link #members} is assigned reach it through this method.
+   */
   private RunMembers members() {
     return members;
   }
@@ -399,10 +395,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     try {
       return handle(claims.bound(message));
     } catch (RuntimeException e) {
-      // Otherwise only the log would say why the run ends.
+      // The result must carry the failure, or only the log would say why the run ended.
       failure = e;
       if (Rewards.isFatal(e)) {
-        // Other machines wait for the resume.
+        // Only the run's own workers end. Those of other machines wait for the run to be resumed.
         workers.all().stream()
             .filter(w -> RegisteredWorker.startedByRun(w.key()))
             .forEach(w -> w.actor().tell(new WorkerMessage.RunOver("a reward has failed")));
@@ -414,7 +410,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private Behavior<ServerMessage> handle(ServerMessage message) {
     switch (message) {
-      // These were on their way when a script's loop ended, and would make the worker join again.
+      // These were in flight when a script's loop ended, and would make the worker join again.
       case ServerMessage.Deliver m when workers.isExcused(m.update().header().sender()) ->
           m.update().discard();
       case ServerMessage.PullRequest m when workers.isExcused(new PeerId(m.slot())) -> {}
@@ -534,7 +530,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     boolean save = checkpoints.due() && model.atRest();
     boolean validate = validations.due();
     if (PortPlan.large(setup.model().layout().length() * Float.BYTES)) {
-      // Each holds on to a version, so they begin together or take turns.
+      // Each keeps a version of the model in memory, so they begin together or take turns.
       save &=
           !validations.inProgress()
               || checkpoints.urgent()

@@ -111,7 +111,7 @@ final class RunEnding {
     }
   }
 
-  /** Without a server, the model names only those that hold up the others. */
+  /** The workers whose rounds to await. Without a server, the source names only the slowest. */
   private List<PeerId> busy() {
     return setup.config().withoutServer() && !model.busy().isEmpty()
         ? workers.all().stream()
@@ -185,7 +185,7 @@ final class RunEnding {
     }
     ServerState last = model.last();
     monitor.endSteps(setup.log().clock().getAsDouble());
-    // First, because a validation may take long, or hang with the machine that computes it.
+    // Saving comes first, because a validation may take long, or hang with its machine.
     if (!checkpoints.inProgress() && !savedLast && last != null) {
       savedLast = true;
       monitor.gaps().saved(last.localSteps());

@@ -196,7 +196,7 @@ final class RunMembers {
     gone(worker, new MemberMonitor.Cause(reason, false));
   }
 
-  /** It is dismissed with a later message, because the scripts' parts must not be called back. */
+  /** Dismisses the worker by a later message, because the caller must not be reentered. */
   void refuseScript(PeerId id, String why) {
     for (RegisteredWorker worker : workers.present()) {
       if (worker.id().equals(id)) {
@@ -248,8 +248,8 @@ final class RunMembers {
   }
 
   /**
-   * A run by epochs takes each of its samples, so steps on other data do not count. If it has
-   * nobody for its samples, they must count, or it would never end.
+   * A run by epochs must train each of its samples, so steps on a worker's own data are extra and
+   * do not count. If no worker has the run's data, they must count, or the run would never end.
    */
   private void reviewExtraSteps() {
     boolean extra =

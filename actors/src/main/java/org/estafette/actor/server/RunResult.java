@@ -7,22 +7,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a run ended.
  *
- * @param end why it ended
  * @param checkpoint the last checkpoint; null if none could be written
  * @param failure why the last checkpoint could not be written; empty if it was
  */
 public record RunResult(RunEnd end, @Nullable Path checkpoint, String failure) {
-  /** Whether the run used up its budget. */
   public boolean finished() {
     return end instanceof RunEnd.Finished;
   }
 
-  /** Whether somebody stopped it by a command. */
   public boolean stopped() {
     return end instanceof RunEnd.Stopped;
   }
 
-  /** Why the run ended, in words. */
   public String reason() {
     return end.reason();
   }

@@ -14,8 +14,8 @@ import org.estafette.training.monitor.WorkerMachines;
 import org.estafette.training.record.LongWait;
 
 /**
- * Says on the coordinator's screen and in the status for whom a run is waiting, and why. Whatever
- * else holds up training shows as a step that does not come. Used by the actor's thread.
+ * Says on the coordinator's screen and in the status for whom a run is waiting, and why. A delay
+ * without a known cause is shown as the wait for the next step. Used by the actor's thread.
  */
 final class RunWaits {
   /** The parts of the run's actor that can wait. */
@@ -37,7 +37,7 @@ final class RunWaits {
   private final LongWait answer;
   private final LongWait disk;
 
-  /** It shows whether any step has come of late, whatever the run waits for. */
+  /** Tracks whether any step was counted recently, whatever the run waits for. */
   private final LongWait progress;
 
   /**
@@ -84,9 +84,7 @@ final class RunWaits {
   }
 
   /**
-   * Called every few seconds from then on.
-   *
-   * @param validating whether the end waits for a validation
+   * Called every few seconds while the run ends, which may be {@code validating} the final model.
    */
   void whileEnding(boolean validating) {
     String blocked = first(run.model().awaited(), checkpoint());

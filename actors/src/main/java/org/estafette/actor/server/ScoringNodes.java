@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * thread, which uses all others.
  */
 final class ScoringNodes implements NodeScorer.Nodes {
-  /** Each node that validates keeps a scorer, so another must be so much faster to take over. */
+  /** Each validating node keeps a scorer, so another must be this much faster to take over. */
   private static final double FASTER = 2;
 
-  /** A model gets the time that it needs at 1 Mbit/s. */
+  /** The timeout includes the transfer of a model at 1 Mbit/s. */
   private static final long SLOW_BYTES_PER_SECOND = 125_000;
 
   private final ActorRef<ServerMessage> self;
@@ -85,7 +85,7 @@ final class ScoringNodes implements NodeScorer.Nodes {
     return servesData;
   }
 
-  /** Completed on the actor's thread when there is no reason to wait for a first node any more. */
+  /** Completed on the actor's thread once the wait for a first validating node is over. */
   CompletionStage<?> begun() {
     return begun;
   }
@@ -105,7 +105,7 @@ final class ScoringNodes implements NodeScorer.Nodes {
     able.remove(worker);
   }
 
-  /** After each message: goes on with a validation that waits, if it can or must. */
+  /** Resumes a waiting validation once a node has joined or the wait is over. */
   void advance() {
     if (mayWait()) {
       return;
@@ -119,8 +119,8 @@ final class ScoringNodes implements NodeScorer.Nodes {
   }
 
   /**
-   * Only until the run trains without such a node: a validation that waited then would hold back
-   * the curve, and keep an old version in memory. A node's other workers may well register first.
+   * A validation waits for a node only until training goes on without one. Waiting longer would
+   * delay the loss curve, and keep an old version of the model in memory.
    */
   private boolean mayWait() {
     return !finished && able.isEmpty() && tokens() == waitingSince;
@@ -193,7 +193,7 @@ final class ScoringNodes implements NodeScorer.Nodes {
         : "is skipped: " + why;
   }
 
-  /** With that first word, the terminal shows it too. */
+  /** The topic's prefix makes the terminal show the note too. */
   private void note(String text) {
     if (!text.equals(lastNote)) {
       lastNote = text;
@@ -233,7 +233,7 @@ final class ScoringNodes implements NodeScorer.Nodes {
 
   @Override
   public void unload(RegisteredWorker worker) {
-    // Through the actor, so that it cannot be overtaken by the next request.
+    // This goes through the actor, so that the next request cannot overtake it.
     self.tell(new ServerMessage.ScorerCall(() -> worker.actor().tell(new UnloadScorer())));
   }
 

@@ -22,7 +22,7 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
         && own.accumulated() == first.accumulated();
   }
 
-  /** Why both would not train the same model; empty if they would. */
+  /** Why the two scripts would not train the same model; empty if they would. */
   Optional<String> otherTensors() {
     List<String> names = own.tensorsUnlike(first);
     if (names.isEmpty()) {
@@ -37,7 +37,7 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
             + " pass both frozen=True and buffers=True to join)");
   }
 
-  /** Why both would not divide an epoch in the same way; empty if they would. */
+  /** Why the two scripts would not divide an epoch in the same way; empty if they would. */
   Optional<String> otherLength() {
     long here = queued ? own.stepsOfEpoch() : own.batches();
     long there = queued ? first.stepsOfEpoch() : first.batches();
@@ -58,7 +58,7 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
                 : "the same batch size"));
   }
 
-  /** Why both have other samples; empty if they don't, or if that cannot be told. */
+  /** Why the two scripts have different samples; empty if they do not, or if that is unknown. */
   Optional<String> otherSamples() {
     if (own.hasOtherOrderThan(first)) {
       return Optional.of(
@@ -76,7 +76,7 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
         : Optional.empty();
   }
 
-  /** Whether both have cut equally many samples out of their data, but not the same ones. */
+  /** Whether both scripts have split equally many samples off their data, but different ones. */
   boolean isOtherSplit() {
     return own.batches() == first.batches()
         && !own.hasOtherOrderThan(first)

@@ -25,8 +25,8 @@ import org.estafette.training.record.summary.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to it that the code after a script's loop has the run's model, whether the loop ends because
- * the run does or because its data does. Used by the actor's thread.
+ * Gives the run's model to the code after a script's loop, whether the loop ends because the run
+ * does or because its data does. Used by the actor's thread.
  *
  * <p>The owner's scripts <em>lead</em>: they say which loops the run has, and when it is over. The
  * scripts of guests follow. A run without a script of the owner is led by its longest-serving
@@ -66,7 +66,7 @@ final class ScriptEndings {
   private @Nullable RegisteredWorker stoppedBy;
   private int latestLoop = -1;
 
-  /** The steps in the model with which scripts were released last. */
+  /** The steps that the model held when scripts were last released with it. */
   private double releasedAt;
 
   private @Nullable Cancellable patience;
@@ -76,7 +76,7 @@ final class ScriptEndings {
   private boolean sentLast;
 
   /**
-   * @param followsLoops whether the workers are scripts, which tell their loops and their exits
+   * @param followsLoops whether the workers are scripts, which report their loops and exits
    * @param ownScripts whether the run starts scripts itself
    * @param excuse takes a worker out of the rounds
    * @param warn shows a warning
@@ -133,7 +133,7 @@ final class ScriptEndings {
     }
   }
 
-  /** Such a worker leaves by itself. */
+  /** Only warns, because a guest that calls stop() leaves by itself. */
   private void guestStops(RegisteredWorker worker) {
     if (!warnedOfStop) {
       warnedOfStop = true;
@@ -162,7 +162,7 @@ final class ScriptEndings {
     return waiting.ownerCompleted() && workers.present().stream().allMatch(RegisteredWorker::guest);
   }
 
-  /** One loop that begins may be the one that others wait for. */
+  /** Repeats, because a loop that begins may be the one that other scripts wait for. */
   private void beginLoops() {
     boolean begun = true;
     while (begun) {
@@ -170,7 +170,7 @@ final class ScriptEndings {
     }
   }
 
-  /** Returns false if the script has to wait. */
+  /** Answers a script that begins a loop; returns false if the script has to wait. */
   private boolean begin(RegisteredWorker worker, ServerMessage.LoopBegun m) {
     if (!workers.present().contains(worker)) {
       return true; // It has registered anew, and tells its loop again.
@@ -205,7 +205,7 @@ final class ScriptEndings {
     return workers.all().stream().anyMatch(w -> !w.endpoint().equals(worker.endpoint()));
   }
 
-  /** The scripts that the others wait for, between two loops or at the end. */
+  /** The released scripts for which the others wait, between two loops or at the end. */
   List<RegisteredWorker> betweenLoops() {
     return waiting.busy();
   }
@@ -237,7 +237,7 @@ final class ScriptEndings {
     failed(worker.key(), worker.id().toString(), why, end != ServerMessage.ProcessEnd.REPLACED);
   }
 
-  /** The same for a worker that may not have registered. */
+  /** Records the failure of a worker that may not have registered. */
   void failed(String key, String name, String why, boolean forGood) {
     failures.failed(key, name, why, forGood);
     if (forGood && failures.hasFailedAfterLoop(key)) {
@@ -245,7 +245,6 @@ final class ScriptEndings {
     }
   }
 
-  /** What the verdict says about workers that have failed. */
   List<Verdict.Finding> findings() {
     return failures.findings(isQueued());
   }
@@ -255,13 +254,12 @@ final class ScriptEndings {
     return stoppedBy;
   }
 
-  /** Without the model, their scripts end instead of waiting for ever. */
+  /** Ends the scripts that the model has not reached, which would otherwise wait for ever. */
   private static void dismiss(Collection<RegisteredWorker> unreached) {
     unreached.forEach(
         w -> w.actor().tell(new WorkerMessage.RunOver("the run's model did not reach it")));
   }
 
-  /** A worker is gone, whether it trained or waited. */
   void gone(RegisteredWorker worker, boolean orderly) {
     if (!orderly) {
       failures.lost(worker.key());
@@ -319,7 +317,7 @@ final class ScriptEndings {
     handover.send(state, waiting.release(), ModelPurpose.RELEASE);
   }
 
-  /** What holds up the scripts, after "waiting for"; empty for nothing. */
+  /** What holds up the scripts, to follow "waiting for"; empty for nothing. */
   String awaited(WorkerMachines machines) {
     if (handover.inProgress()) {
       return machines.names(handover.unconfirmed())
@@ -340,7 +338,7 @@ final class ScriptEndings {
         : "";
   }
 
-  /** The workers that may yet train on their part of the data. */
+  /** The number of workers that may yet join to train on their part of the data. */
   private int missing() {
     return waiting.missing(configured.count() - failures.givenUp());
   }
@@ -365,18 +363,14 @@ final class ScriptEndings {
   }
 
   private void stopWaitingForOthers() {
-    // Once they have waited in vain, they do not wait again after each epoch.
+    // Scripts that have waited in vain once do not wait again after each epoch.
     if (patience != null && !patienceOver) {
       patience.cancel();
       patience = null;
     }
   }
 
-  /**
-   * Sends the final model to the scripts that want it.
-   *
-   * @return whether that is done
-   */
+  /** Sends the final model to the scripts that want it, and returns whether all have it. */
   boolean conclude(@Nullable ServerState last) {
     if (!sentLast && last != null) {
       sentLast = true;
@@ -385,7 +379,7 @@ final class ScriptEndings {
     return !handover.inProgress();
   }
 
-  /** The workers are told that the run has finished. From now on, their scripts' exits count. */
+  /** Begins to wait for the scripts' exits, when the workers are told that the run has finished. */
   void awaitExits() {
     if (followsLoops) {
       finishing.addAll(workers.wantingModel());
@@ -400,7 +394,6 @@ final class ScriptEndings {
     }
   }
 
-  /** Whether all scripts have exited since {@link #awaitExits}. */
   boolean haveExited() {
     return finishing.isEmpty();
   }

@@ -10,7 +10,7 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.training.record.summary.FindingKind;
 import org.estafette.training.record.summary.Verdict;
 
-/** Knows which workers' scripts have failed, and which of them will be back. By their keys. */
+/** Tracks, by the workers' keys, which scripts have failed and which will be restarted. */
 final class ScriptFailures {
   private record Failure(String worker, String why) {
     Failure {
@@ -44,7 +44,7 @@ final class ScriptFailures {
     givenUp.remove(key);
   }
 
-  /** A worker has gone without meaning to, and the run's own are replaced. */
+  /** Records an unexpected departure. The run restarts the workers that it has started itself. */
   void lost(String key) {
     if (RegisteredWorker.startedByRun(key) && !givenUp.containsKey(key)) {
       restarting.add(key);
@@ -66,12 +66,12 @@ final class ScriptFailures {
     }
   }
 
-  /** It was the code after the script's loop that has failed. */
+  /** Records a failure in the code after the script's loop. */
   void failedAfterLoop(String key, String worker, String why) {
     afterLoop.put(key, new Failure(worker, why));
   }
 
-  /** The worker's script has ended as it should, so a failure of its predecessor is made good. */
+  /** A script that ends well cancels the failure of its predecessor with the same key. */
   void succeeded(String key) {
     afterLoop.remove(key);
   }
@@ -89,21 +89,18 @@ final class ScriptFailures {
     return guests.contains(key);
   }
 
-  /** Whether a script that the run starts itself has yet to register, and none may be there. */
+  /** Whether a script that the run starts itself has yet to register. */
   boolean ownIsStarting() {
     return restarting.stream().anyMatch(RegisteredWorker::startedByRun)
         || (ownScripts && seen.stream().noneMatch(RegisteredWorker::startedByRun));
   }
 
-  /** The number of workers that have failed for good. */
   int givenUp() {
     return givenUp.size();
   }
 
   /**
-   * The workers whose scripts are starting: replacements, and the run's own that have not joined.
-   *
-   * @param configured the run's workers
+   * The number of scripts that are starting: replacements, and the run's own that have not joined.
    */
   int starting(int configured) {
     boolean hasOwn = seen.stream().anyMatch(RegisteredWorker::startedByRun);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * step has. Used by the actor's thread.
  */
 final class ScriptLength {
-  /** The expected length follows the tokens of the steps, but not each small change. */
+  /** The expected length is updated only when it changes by more than this share. */
   private static final double NOTABLE_CHANGE = 0.01;
 
   private final StepBudget budget;

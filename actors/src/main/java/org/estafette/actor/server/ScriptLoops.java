@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * steps, and no more. See {@link ScriptEndings} for who leads. Used by the actor's thread.
  */
 final class ScriptLoops {
-  /** A script that reads ahead takes a step or two after each loop. More are a loop of its own. */
+  /** A script that reads ahead takes a few steps after a loop. More than this are its own loop. */
   private static final int STRAY_STEPS = 256;
 
   private final RunMonitor monitor;
@@ -38,19 +38,19 @@ final class ScriptLoops {
   private final Consumer<String> warn;
   private final BiConsumer<PeerId, String> dismiss;
 
-  /** What each worker is in now, as far as it has said. */
+  /** The loop that each worker has last reported. */
   private final Map<PeerId, ScriptLoop> told = new HashMap<>();
 
-  /** Those of them that did not lead when they said it. */
+  /** The workers that were not leading when they reported their loop. */
   private final Set<PeerId> followers = new HashSet<>();
 
-  /** What the first follower has said, until a leading script says anything; otherwise null. */
+  /** The first follower's data, until a leading script reports its own; otherwise null. */
   private @Nullable ScriptData ofFollower;
 
   /** The latest loop; null before the first. */
   private @Nullable Saved latest;
 
-  /** What the script that began it has said; null if that was before a resume. */
+  /** The report of the script that began the latest loop; null if that was before a resume. */
   private @Nullable ScriptLoop first;
 
   /** The worker of that script, and the run's steps at that time. */
@@ -81,7 +81,7 @@ final class ScriptLoops {
     this.tokensGiven = tokensGiven || (latest != null && latest.tokensGiven());
   }
 
-  /** Tells a worker that registers where it stands. */
+  /** Tells a registering worker its slot, and the steps that were taken in that slot. */
   void place(RegisteredWorker worker) {
     long steps = model.loops().map(ledger -> ledger.stepsOf(worker.id())).orElse(0L);
     worker
@@ -105,11 +105,11 @@ final class ScriptLoops {
   }
 
   /**
-   * A worker's script begins a loop, or has found out more about the one that it is in.
+   * Answers a script that begins a loop, or has learned more about its current one.
    *
-   * @param inItsModel the steps that the script knows of. It must not leave a loop that the others
-   *     have trained meanwhile without fetching their model.
-   * @param leads whether the run takes its word for the loop
+   * @param inItsModel the steps that the script's model holds. The script must fetch the model
+   *     before it leaves a loop that the others have trained meanwhile.
+   * @param leads whether the script decides the run's loops
    */
   LoopAnswer begin(PeerId worker, ScriptLoop loop, double inItsModel, boolean leads) {
     Saved before = latest;
@@ -117,7 +117,7 @@ final class ScriptLoops {
     first = anew ? null : first;
     boolean past = before != null && !loop.kind().isOwn() && loop.number() < before.loop();
     if (before != null && !past && !anew) {
-      // A follower that came first decides no more than how many batches make a step.
+      // A follower that came first decides only how many batches make a step.
       boolean overrules = leads && ofFollower != null;
       Optional<LoopAnswer> objection =
           compare(worker, loop, before).filter(answer -> !overrules || answer.width() > 0);
@@ -162,11 +162,11 @@ final class ScriptLoops {
     if (both.needsOtherWidth()) {
       return Optional.of(LoopAnswer.recount(data.width()));
     }
-    // A run may be resumed on other data, and one without an end only repeats some samples sooner.
+    // A resumed run may have other data, and an endless loop only repeats some samples sooner.
     if (first != null && loop.kind().isFinite() && both.otherLength().isPresent()) {
       return both.otherLength().map(LoopAnswer::refused);
     }
-    // After a resume, only another split of the same data is sure to be no intended change.
+    // After a resume, other data may be intended, but another split of the same data is not.
     if (both.otherSamples().isPresent() && (first != null || both.isOtherSplit())) {
       return both.otherSamples().map(LoopAnswer::refused);
     }
@@ -176,7 +176,7 @@ final class ScriptLoops {
     return Optional.empty();
   }
 
-  /** What holds for a follower. Its word changes nothing for the others. */
+  /** The loop that applies to a follower, whose report changes nothing for the others. */
   private Saved follow(PeerId worker, ScriptLoop loop) {
     boolean own = loop.kind().isOwn();
     Saved now = latest;
@@ -208,7 +208,7 @@ final class ScriptLoops {
         : saved(now.loop(), now.start(), loop.steps(), now.skipped(), loop.kind(), now.data());
   }
 
-  /** Those that came before the first leading script could not be compared with it then. */
+  /** Compares the followers that came before the first leading script with that script. */
   private void checkFollowers(Saved now) {
     for (PeerId worker : List.copyOf(followers)) {
       ScriptLoop loop = told.get(worker);
@@ -261,7 +261,7 @@ final class ScriptLoops {
     ofFollower = null;
     Saved now;
     if (loop.kind().isOwn()) {
-      // Such a loop has no number, so it only stands in until the first real one.
+      // A script's own loop has no number, so it only stands in until the first shared loop.
       ScriptData data = before == null ? loop.data() : before.data();
       now = before != null && before.loop() >= 0 ? before : saved(-1, 0, -1, 0, loop.kind(), data);
     } else if (before == null || isNew(loop, before)) {
@@ -313,7 +313,6 @@ final class ScriptLoops {
     }
   }
 
-  /** A worker is gone. */
   void gone(PeerId worker) {
     followers.remove(worker);
     if (told.remove(worker) != null) {
@@ -321,7 +320,7 @@ final class ScriptLoops {
     }
   }
 
-  /** The user has changed the run's tokens. */
+  /** Records that the user has changed the run's tokens, which from now on limit the run. */
   void limit() {
     tokensGiven = true;
     Saved now = latest;
@@ -350,7 +349,6 @@ final class ScriptLoops {
     return tokensGiven;
   }
 
-  /** That of the latest loop. */
   Kind kind() {
     return kind;
   }

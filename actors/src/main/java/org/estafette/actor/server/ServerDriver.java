@@ -95,10 +95,7 @@ public final class ServerDriver implements ModelSource {
   }
 
   /**
-   * Drives a server that was made elsewhere.
-   *
-   * @param resume what the server was restored from; null if it is new
-   * @param generation claimed for it
+   * Drives a server that was made elsewhere, and restored from {@code resume} unless that is null.
    */
   public ServerDriver(
       ActorContext<ServerMessage> context,

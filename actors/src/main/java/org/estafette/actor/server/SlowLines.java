@@ -9,7 +9,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.PortPlan;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the whole models of validations off slow lines. Used by the actor's thread. */
+/** Avoids sending whole models for validation over slow links. Used by the actor's thread. */
 final class SlowLines {
   private final RunConfig config;
   private final ModelLinks model;
@@ -25,21 +25,21 @@ final class SlowLines {
     this.large = PortPlan.large(Float.BYTES * parameters);
   }
 
-  /** Only a server that weighs by agreement measures its links, which takes it a few rounds. */
+  /** Only a server that weighs by agreement measures its links, which takes a few rounds. */
   private boolean isUnmeasured(RegisteredWorker worker) {
     return !config.withoutServer()
         && config.server().outer().byAgreement()
         && !model.exchangeTimes().ofWorkers().containsKey(worker.id());
   }
 
-  /** A peer sends whole models in every round anyway, and its own cannot stand for the mean. */
+  /** Without a server, whole models travel in every round anyway, and no worker has the mean. */
   boolean mayBeSlow(RegisteredWorker worker) {
     return !config.withoutServer()
         && !worker.isBeside()
         && (isUnmeasured(worker) || model.exchangeTimes().isSlowForModels(worker.id()));
   }
 
-  /** Keeps what is known of the worker's line, which the server forgets when its rounds end. */
+  /** Remembers whether the worker's link is slow, which the server forgets when its rounds end. */
   void roundsEnd(RegisteredWorker worker) {
     if (model.exchangeTimes().isSlowForModels(worker.id())) {
       slowAtLast.add(worker.id());
@@ -60,16 +60,14 @@ final class SlowLines {
         && (large || !isUnmeasured(worker) || slowAtLast.contains(worker.id()));
   }
 
-  /**
-   * A validation of the run's present parameters begins; null for its final ones, which are exact.
-   */
+  /** Records the parameters being validated; null for the final ones, for which no copy will do. */
   void validating(@Nullable FlatVector parameters) {
     latest = parameters;
   }
 
   /**
-   * Whether the worker's copy may stand for these parameters. It is at most a round older, and
-   * lacks what the codec still holds back.
+   * Whether the worker's copy may stand for these parameters. The copy is at most a round older,
+   * and lacks what the codec still holds back.
    */
   @SuppressWarnings("ReferenceEquality")
   boolean copyWillDo(RegisteredWorker worker, FlatVector parameters) {

@@ -15,7 +15,7 @@ import org.estafette.training.monitor.WorkGaps;
 /**
  * Keeps a run paused until {@code workers.await-nodes} nodes are ready, and with {@code
  * gateway.await-machines} the paired machines too. A short run would otherwise be over before a
- * site has added its data. As any pause, a command can end it.
+ * site has added its data. Like any pause, this one can be ended by a command.
  *
  * <p>A worker is ready once it has asked for the model, because only then do rounds wait for it.
  */
@@ -64,7 +64,7 @@ final class StartGate {
     awaitsMachines = false;
   }
 
-  /** Call it after each message. */
+  /** Opens the gate if it can. Call this after each message. */
   void advance() {
     if (!closed) {
       return;
@@ -92,7 +92,7 @@ final class StartGate {
         .values();
   }
 
-  /** The workers that have registered, and keep the gate closed. */
+  /** The workers that have registered but not yet asked for the model. */
   List<PeerId> unready() {
     return workers.all().stream()
         .filter(w -> closed && !ready.contains(w))
@@ -100,7 +100,7 @@ final class StartGate {
         .toList();
   }
 
-  /** What it lacks, after "waiting for". The gateway names the paired machines. */
+  /** What the gate lacks, to follow "waiting for". The gateway names missing paired machines. */
   String awaited() {
     if (!closed) {
       return "";

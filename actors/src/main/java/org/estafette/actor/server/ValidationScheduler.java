@@ -44,7 +44,7 @@ final class ValidationScheduler implements AutoCloseable {
 
   private long intervalFrom;
 
-  /** What the model that is being validated was trained on. */
+  /** The tokens on which the model under validation was trained. */
   private long modelTokens;
 
   ValidationScheduler(
@@ -148,7 +148,7 @@ final class ValidationScheduler implements AutoCloseable {
     report(state.version(), validate(state, last));
   }
 
-  /** Not with pipeToSelf: Akka cannot log a piped null that arrives after the actor has stopped. */
+  /** Avoids pipeToSelf: Akka cannot log a piped null that arrives after the actor has stopped. */
   private void report(long version, CompletionStage<? extends @Nullable Validation> validation) {
     ActorRef<ServerMessage> self = context.getSelf();
     var _ =
@@ -156,7 +156,7 @@ final class ValidationScheduler implements AutoCloseable {
             self.tell(new ServerMessage.Validated(version, result, failure(e), true)));
   }
 
-  /** Whoever cancels a validation says why. */
+  /** A cancellation counts as no failure, because the code that cancels reports the reason. */
   private static String failure(@Nullable Throwable e) {
     Throwable cause = e instanceof CompletionException ? e.getCause() : e;
     return e == null || e.getCause() instanceof CancellationException ? "" : String.valueOf(cause);

@@ -24,7 +24,7 @@ final class WaitingWorkers {
   /** Workers that have left on purpose, so that nobody waits for them. */
   private final Set<PeerId> departed = new HashSet<>();
 
-  /** The released scripts that wait to begin a loop, until the run's leading script has. */
+  /** The released scripts that may begin their next loop only after a leading script has. */
   private final Set<PeerId> held = new HashSet<>();
 
   private boolean completed;
@@ -32,7 +32,6 @@ final class WaitingWorkers {
   /** Whether a script of the owner is among those that have ended, which no guest can undo. */
   private boolean ownerCompleted;
 
-  /** A worker begins to wait. */
   void add(RegisteredWorker worker, long epochs) {
     entries.put(worker.id(), new Entry(worker, epochs, false));
   }
@@ -68,7 +67,7 @@ final class WaitingWorkers {
     ownerCompleted |= !guest;
   }
 
-  /** Says whether the worker's script waits to begin a loop, so that nobody may wait for it. */
+  /** Records whether the worker's script waits to begin a loop, so that no other waits for it. */
   void hold(PeerId worker, boolean waits) {
     if (waits) {
       held.add(worker);
@@ -77,7 +76,7 @@ final class WaitingWorkers {
     }
   }
 
-  /** Those whose scripts are between their loop and what they do next. */
+  /** The released workers whose scripts are running the code after their loop. */
   List<RegisteredWorker> busy() {
     return entries.values().stream()
         .filter(e -> e.released() && !held.contains(e.worker().id()))
@@ -85,7 +84,7 @@ final class WaitingWorkers {
         .toList();
   }
 
-  /** Whether the worker's script is between its loop and what it does next. */
+  /** Whether the worker's script has been released with the model. */
   boolean isReleased(PeerId worker) {
     Entry entry = entries.get(worker);
     return entry != null && entry.released();
@@ -100,17 +99,16 @@ final class WaitingWorkers {
     return entries.isEmpty();
   }
 
-  /** All of them, released or not. */
   List<RegisteredWorker> all() {
     return entries.values().stream().map(Entry::worker).toList();
   }
 
-  /** Those that can evaluate a model, because their scripts are not busy. */
+  /** The workers that are not released yet, and so are free to evaluate a model. */
   List<RegisteredWorker> idle() {
     return entries.values().stream().filter(e -> !e.released()).map(Entry::worker).toList();
   }
 
-  /** Whether some wait, and no script is between its loop and what it does next. */
+  /** Whether some scripts wait to be released, and none is running the code after its loop. */
   boolean allIdle() {
     return !idle().isEmpty() && busy().isEmpty();
   }
@@ -121,8 +119,8 @@ final class WaitingWorkers {
   }
 
   /**
-   * Releases those that have ended the fewest epochs. The others go on waiting, because these have
-   * yet to train the epoch that they have ended.
+   * Releases the scripts that have completed the fewest epochs. The others go on waiting until
+   * these have caught up.
    */
   Collection<RegisteredWorker> release() {
     List<Entry> idle = entries.values().stream().filter(e -> !e.released()).toList();
@@ -138,12 +136,12 @@ final class WaitingWorkers {
     return completed && entries.isEmpty();
   }
 
-  /** The same, even if others have yet to end. */
+  /** Like {@link #completed}, even if other scripts have yet to end. */
   boolean hasEnded() {
     return completed;
   }
 
-  /** Whether a script of the owner has ended so, and none of the owner's has trained since. */
+  /** Whether a script of the owner has ended after its release, and none has trained since. */
   boolean ownerCompleted() {
     return ownerCompleted;
   }

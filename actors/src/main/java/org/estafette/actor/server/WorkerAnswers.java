@@ -20,9 +20,7 @@ final class WorkerAnswers implements AutoCloseable {
   private final Executor actor;
   private final BiConsumer<RegisteredWorker, String> setAside;
 
-  /**
-   * By slot. A worker that was given up as lost stays, as it may learn that only after its round.
-   */
+  /** A worker that was given up as lost keeps its entry, since it may still be in its round. */
   private final Map<Integer, Source> sources = new HashMap<>();
 
   /**

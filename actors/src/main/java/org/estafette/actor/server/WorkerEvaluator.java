@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evaluates a model that only the training processes can compute: sends the parameters to one
  * worker after another until one has validation data. Workers take turns, because evaluating
- * interrupts their training. Those on slow lines are asked last, and evaluate their own copy of the
+ * interrupts their training. Those on slow links are asked last, and evaluate their own copy of the
  * model if they can; otherwise they are asked rarely. A guest is asked only if none of the owner's
  * workers has validation data. Used by the actor's thread.
  */
 final class WorkerEvaluator implements ModelEvaluator {
-  /** The most of a slow line's time that the models to validate may take. */
+  /** The largest share of a slow link's time that models for validation may take. */
   private static final double SHARE_OF_LINE = 0.05;
 
   private final WorkerRequests requests;
@@ -53,7 +53,7 @@ final class WorkerEvaluator implements ModelEvaluator {
   private final Set<RegisteredWorker> withoutData = new HashSet<>();
   private final Set<RegisteredWorker> withData = new HashSet<>();
 
-  /** The last request to each worker. */
+  /** The id of the last request to each worker. */
   private final Map<PeerId, Long> lastRequests = new HashMap<>();
 
   /** The untrained model's loss on each worker's data, as far as it was asked for; NaN for none. */
@@ -62,7 +62,7 @@ final class WorkerEvaluator implements ModelEvaluator {
   private record Measured(Score score, boolean ofCopy, @Nullable Double before) {}
 
   /**
-   * @param doubted the guest whose answer another node is to confirm, if there is one
+   * @param doubted the node of a guest whose answer another node is to confirm, if any
    */
   private record Request(
       Lease parameters,
@@ -70,16 +70,15 @@ final class WorkerEvaluator implements ModelEvaluator {
       CompletableFuture<@Nullable Measured> result,
       Set<Endpoint> doubted) {}
 
-  /** Those of the pending request. */
+  /** The parameters of the pending request. */
   private @Nullable Lease pending;
 
-  /** False while the best model has yet to be measured: after a resume, or in place of a copy. */
+  /** False if the best model must be measured again: after a resume, or if only a copy was. */
   private boolean bestIsCurrent;
 
-  /** That of the latest validation; NaN before the first. */
   private double latestLoss = Double.NaN;
 
-  /** When a slow line may carry the next model. */
+  /** When a slow link may carry the next model. */
   private double lineFreeAt = Double.NEGATIVE_INFINITY;
 
   WorkerEvaluator(
@@ -211,8 +210,8 @@ final class WorkerEvaluator implements ModelEvaluator {
   }
 
   /**
-   * Only the programs know their validation data, which may have changed since the best model was
-   * measured. Returns false if the run has no such model.
+   * Measures the best model again, because the scripts' validation data may have changed since.
+   * Returns false if the run has no best model.
    */
   private boolean askForBest(RegisteredWorker worker, Request request) {
     FlatVector best = lowest.bestParameters(parts);
@@ -238,9 +237,7 @@ final class WorkerEvaluator implements ModelEvaluator {
     return true;
   }
 
-  /**
-   * The final model is compared with the first on the same worker's data; false if that is gone.
-   */
+  /** Measures the initial model on the same data as the final one; false if it is unavailable. */
   private boolean askForUntrained(RegisteredWorker worker, Request request) {
     untrained.put(worker.id(), Double.NaN);
     Lease first;
@@ -300,7 +297,7 @@ final class WorkerEvaluator implements ModelEvaluator {
     }
   }
 
-  /** One guest's word does not make a validation fail or diverge, if another node can measure. */
+  /** One guest alone cannot make a validation fail or diverge, if another node can measure. */
   private boolean needsSecondOpinion(
       RegisteredWorker worker, ServerMessage.Evaluated m, Request request) {
     boolean alarming =

@@ -88,7 +88,7 @@ public final class WorkerRegistry {
     replaced.add(worker.actor());
   }
 
-  /** A repeated registration of such a worker must not replace its successor in turn. */
+  /** A replaced worker's repeated registration must not replace its successor in turn. */
   boolean wasReplaced(ActorRef<WorkerMessage> actor) {
     return replaced.contains(actor);
   }
@@ -148,12 +148,11 @@ public final class WorkerRegistry {
     return waiting.find(id) != null && find(id) == null;
   }
 
-  /** The workers whose scripts are out of data. */
   WaitingWorkers waiting() {
     return waiting;
   }
 
-  /** Those that train and those that wait. */
+  /** The workers that train, and those whose scripts wait. */
   List<RegisteredWorker> present() {
     return Stream.concat(live.values().stream(), waiting.all().stream()).distinct().toList();
   }
@@ -165,7 +164,7 @@ public final class WorkerRegistry {
     return worker != null && worker.incarnation() == incarnation ? worker : null;
   }
 
-  /** Those that train, and those whose scripts have nothing to do. */
+  /** The workers that train, and those whose scripts are idle. */
   List<RegisteredWorker> evaluators() {
     return Stream.concat(live.values().stream(), waiting.idle().stream()).distinct().toList();
   }
@@ -186,7 +185,6 @@ public final class WorkerRegistry {
         .forEach(w -> w.actor().tell(new WorkerMessage.RunOver(reason)));
   }
 
-  /** Tells all workers that the run is over. */
   void dismissAll(String reason) {
     present().forEach(w -> w.actor().tell(new WorkerMessage.RunOver(reason)));
   }

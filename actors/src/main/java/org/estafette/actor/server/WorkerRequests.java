@@ -59,7 +59,7 @@ final class WorkerRequests implements AutoCloseable {
   /**
    * Begins to wait for an answer, and returns the id with which to ask for it.
    *
-   * @param extra time besides the usual
+   * @param extra is added to the usual timeout
    * @param then receives the answer, or null if the worker has left
    */
   long await(RegisteredWorker worker, Duration extra, Consumer<@Nullable Evaluated> then) {
@@ -87,12 +87,11 @@ final class WorkerRequests implements AutoCloseable {
     return Evaluated.failed(worker.id().slot(), worker.incarnation(), id, why);
   }
 
-  /** The id of the newest request. */
   long lastId() {
     return lastId;
   }
 
-  /** Whose answer is due, after "waiting for"; empty if nobody's. */
+  /** Whose answer is due, to follow "waiting for"; empty if none is. */
   String awaited(WorkerMachines machines) {
     Request r = request;
     return r == null
@@ -103,7 +102,6 @@ final class WorkerRequests implements AutoCloseable {
             + " for each answer";
   }
 
-  /** A worker has answered. */
   void on(Evaluated m) {
     Request r = request;
     if (r != null && m.id() == r.id() && isFrom(r.asked(), m)) {
@@ -113,8 +111,8 @@ final class WorkerRequests implements AutoCloseable {
   }
 
   /**
-   * A script may have registered again meanwhile. A scorer may still answer the server before a
-   * failover, whose requests had the same ids.
+   * Only a scorer's incarnation must match: it may be answering a former server, which used the
+   * same ids. A script may have registered anew since it was asked.
    */
   private static boolean isFrom(RegisteredWorker worker, Evaluated m) {
     return m.slot() == worker.id().slot()
@@ -129,7 +127,6 @@ final class WorkerRequests implements AutoCloseable {
     }
   }
 
-  /** Forgets the pending request. */
   @Override
   public void close() {
     if (request != null) {

@@ -37,7 +37,7 @@ final class WorkerTelemetry {
       double at = setup.log().clock().getAsDouble();
       Optional<Map<String, Double>> judged = answers.flatMap(WorkerAnswers::figures);
       if (judged.isPresent()) {
-        // For all, or a slow worker's copy would hold their mean back.
+        // All workers get the figures, or a slow worker's old ones would make their mean lag.
         workers.all().forEach(each -> monitor.figures(at, each.id(), judged.get()));
       } else if (!m.figures().isEmpty()) {
         monitor.figures(at, worker.id(), m.figures());

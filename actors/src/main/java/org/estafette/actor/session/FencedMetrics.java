@@ -27,7 +27,6 @@ final class FencedMetrics implements Consumer<Metric> {
   /**
    * @param checkpoints folder of the run's checkpoints, which also holds the servers' generations
    * @param claimed the latest generation that this process has claimed
-   * @param nanos a clock
    */
   FencedMetrics(Path checkpoints, LongSupplier claimed, LongSupplier nanos, Consumer<Metric> sink) {
     this.claimed = claimed;

@@ -25,8 +25,6 @@ import org.estafette.training.invitation.MachineAddresses;
 /**
  * Where the gateway and the cluster of a run with invitations listen on this machine.
  *
- * @param port of the gateway
- * @param addresses for invitations
  * @param clusterHost the address of control messages and tensors
  * @param notes what the user should know about them, a sentence each
  */
@@ -97,7 +95,6 @@ public record GatewayPlan(
                     + " (expected an address of this machine, or 0.0.0.0 for all)"));
   }
 
-  /** The addresses in words. */
   public String describe() {
     return addresses.stream().map(GatewayAddress::toString).collect(Collectors.joining(", "));
   }

@@ -30,7 +30,6 @@ final class IdenticalLosses implements Consumer<Metric> {
     }
   }
 
-  /** Takes the mean loss of a worker's round. */
   void round(String worker, double loss) {
     if (warned || !workers.add(worker) || !tellsBatchesApart(loss)) {
       return;

@@ -91,7 +91,6 @@ public final class MachineSetup {
     return hosts;
   }
 
-  /** Goes on with this version of the run. */
   public void use(OpenedRun other) {
     run = other;
   }

@@ -77,7 +77,6 @@ public record OpenedRun(
       DataCheck.Occasion occasion,
       @Nullable ResumedStream stream) {}
 
-  /** A new run. */
   public static OpenedRun fresh(RunConfig config, @Nullable Path out, ConfigSource source) {
     return new OpenedRun(config, null, out, null, source, null);
   }
@@ -146,7 +145,6 @@ public record OpenedRun(
     return new OpenedRun(config, existing, out, same, source, data);
   }
 
-  /** A copy with another configuration and folder; the folder is null if not yet created. */
   public OpenedRun with(RunConfig other, @Nullable RunFolder folder) {
     return new OpenedRun(other, folder, out, previous, source, data);
   }
@@ -247,7 +245,6 @@ public record OpenedRun(
     return folder;
   }
 
-  /** Moves this process's log to a file. */
   public static void logTo(String file) {
     System.setProperty("estafette.log", file);
     if (hasLogback()) {

@@ -176,7 +176,6 @@ public final class RecordedRun implements AutoCloseable {
     return new RecordedRun(folder, parts, checkpoints, null, false, listener, notices);
   }
 
-  /** The store for the checkpoints of a run. */
   public static StateCheckpoints checkpoints(RunFolder folder, RunParts parts) throws IOException {
     int keep = parts.config().output().checkpoint().keep();
     StateCheckpoints checkpoints = parts.checkpoints(folder.checkpoints(), keep, folder.name());
@@ -237,7 +236,6 @@ public final class RecordedRun implements AutoCloseable {
             verdict, relative(folder, rollback.checkpoint()), rollback.checkpoint().equals(last));
   }
 
-  /** The monitor whose metrics are recorded. */
   public RunMonitor monitor() {
     return monitor;
   }
@@ -250,12 +248,7 @@ public final class RecordedRun implements AutoCloseable {
     return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
   }
 
-  /**
-   * The plan with which a coordinator starts the run.
-   *
-   * @param here workers in this JVM
-   * @param elsewhere workers expected from other JVMs
-   */
+  /** The plan with which a coordinator starts the run, for workers here and in other JVMs. */
   public Coordinator.Plan plan(int here, int elsewhere) {
     return new Coordinator.Plan(
         newNumber(),
@@ -268,7 +261,6 @@ public final class RecordedRun implements AutoCloseable {
         origin());
   }
 
-  /** The run's name and origin, with what was recorded before it was resumed. */
   public Origin origin() {
     Origin origin =
         resumed == null
@@ -287,10 +279,7 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   /**
-   * Writes summary.json and report.html at the end of the run.
-   *
-   * @param checkpoint the last one; null if there is none
-   * @param why why the run has ended
+   * Writes summary.json and report.html at the end of the run, whose last checkpoint may be null.
    */
   public Summary finish(@Nullable Path checkpoint, RunEnd why) throws IOException {
     monitor.end();

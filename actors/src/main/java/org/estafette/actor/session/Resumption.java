@@ -23,13 +23,7 @@ import org.estafette.training.record.summary.Summary;
 import org.estafette.training.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state that a run resumes from.
- *
- * @param from its newest intact checkpoint
- * @param state the server's state in that checkpoint
- * @param counters the run's counters at that time; null if the checkpoint has none
- */
+/** The state that a run resumes from. {@code counters} is null if the checkpoint has none. */
 public record Resumption(
     StoredCheckpoint from, ServerState state, @Nullable SavedCounters counters) {
   /**
@@ -121,7 +115,6 @@ public record Resumption(
     return counters == null ? List.of() : MetricsDigest.upTo(folder.metrics(), seconds());
   }
 
-  /** The run's name and origin. */
   Origin origin(RunFolder folder, List<Metric> past) {
     return new Origin(
         folder.name(),

@@ -11,7 +11,6 @@ import java.util.List;
  * @param settings says in a sentence how that copy's settings differ from the run's
  */
 public record Rollback(Path checkpoint, List<String> arguments, String settings) {
-  /** Copies the list. */
   public Rollback {
     arguments = List.copyOf(arguments);
   }

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record RunStart(
     Request request, @Nullable Path out, @Nullable RunFolder resumed, DataCheck.Occasion occasion) {
-  /** A start that the user has asked for. */
   public RunStart(Request request, @Nullable Path out, @Nullable RunFolder resumed) {
     this(request, out, resumed, DataCheck.Occasion.RESUME);
   }
@@ -34,7 +33,6 @@ public record RunStart(
     return open(resumed == null ? found.withFound(BaseSettings.digest(found.resolve())) : found);
   }
 
-  /** Opens the run with a later form of its request. */
   OpenedRun open(Request complete) throws IOException {
     return resumed == null
         ? OpenedRun.fresh(complete.resolve(), out, withData(complete))

@@ -20,7 +20,6 @@ record FinishedRound(int registration, long round, TrainedRound result, double s
     return result.steps() == order.steps() && !result.diverged();
   }
 
-  /** The message that passes the result and the pseudo-gradient to the actor. */
   WorkerMessage.RoundDone message(Lease delta, boolean overlaps) {
     return new WorkerMessage.RoundDone(registration, round, result, seconds, delta, overlaps);
   }

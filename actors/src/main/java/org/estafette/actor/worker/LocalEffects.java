@@ -55,22 +55,21 @@ final class LocalEffects implements Effects, AutoCloseable {
     return roundUnderWay;
   }
 
-  /** No answer to a round is due any more, and no other round has been started. */
+  /** Records that no answer is due any more, and that no further round has begun. */
   void roundOver() {
     roundUnderWay = false;
   }
 
-  /** What this worker's side takes for an exchange. */
+  /** The processor time that this worker spends on an exchange. */
   ComputingTime computing() {
     return thread.computing();
   }
 
-  /** Whether the training thread has steps to take. */
   boolean training() {
     return training;
   }
 
-  /** The training thread has finished a round, and has begun the next one or not. */
+  /** Records that the training thread has finished a round, and whether it has begun the next. */
   void roundDone(boolean overlaps) {
     training = overlaps;
   }
@@ -156,7 +155,6 @@ final class LocalEffects implements Effects, AutoCloseable {
     }
   }
 
-  /** The latest figures of the worker's mailbox. */
   Map<String, Double> figures() {
     return figures;
   }

@@ -8,13 +8,10 @@ import org.estafette.algorithm.Update;
 import org.estafette.channel.Endpoint;
 import org.estafette.training.transport.TensorPort;
 
-/** A worker's ways to the other members of a direct exchange. Used by the actor's thread. */
+/** A worker's streams to the other members of a direct exchange. Used by the actor's thread. */
 final class MemberLinks {
 
-  /**
-   * The shared memory for the terms of all these streams in one direction. Each carries only a
-   * slice.
-   */
+  /** The shared memory for the Aeron term buffers of all outgoing streams, which carry slices. */
   private static final int TERMS = 16 << 20;
 
   private static final int SHORTEST_TERM = 512 << 10;
@@ -22,14 +19,14 @@ final class MemberLinks {
   private final TensorPort port;
   private Map<Integer, Endpoint> members = Map.of();
 
-  /** The term is a part of a stream's address, so it stays as it was first chosen. */
+  /** The term length is part of a stream's address, so it stays as it was first chosen. */
   private final Map<Endpoint, Endpoint> streams = new HashMap<>();
 
   MemberLinks(TensorPort port) {
     this.port = port;
   }
 
-  /** Takes in who the members are, and closes the streams to those that are gone. */
+  /** Records the current members, and closes the streams to those that are gone. */
   void update(Map<Integer, Endpoint> endpoints) {
     members = endpoints;
     streams.keySet().stream()
@@ -39,7 +36,7 @@ final class MemberLinks {
   }
 
   /**
-   * Takes over a message, which is lost if its receiver is unknown. The exchange copes with that.
+   * Takes over a message. It is dropped if its receiver is unknown, which the exchange survives.
    */
   void send(PeerId to, Update message) {
     Endpoint endpoint = members.get(to.slot());

@@ -21,7 +21,7 @@ final class OverlappedRound implements AutoCloseable {
   private final Consumer<WorkerMessage> tell;
   private final FinishedRound previous;
 
-  /** The thread that copies it may submit it, too. */
+  /** The previous round's pseudo-gradient, which the copying thread may also submit. */
   private final AtomicReference<@Nullable Lease> delta = new AtomicReference<>();
 
   private final PendingCopy deltaCopy;
@@ -31,7 +31,6 @@ final class OverlappedRound implements AutoCloseable {
   private @Nullable TrainOrder next;
   private @Nullable String abandoned;
 
-  /** Starts copying the previous round's pseudo-gradient from the device. */
   OverlappedRound(
       LocalTrainer trainer,
       Supplier<Lease> leases,
@@ -54,7 +53,6 @@ final class OverlappedRound implements AutoCloseable {
     var _ = push.done().thenRun(this::submit);
   }
 
-  /** Processes whatever copies have completed. */
   void pollCopies() {
     if (deltaCopy.arrived()) {
       submitPrevious();
@@ -72,7 +70,7 @@ final class OverlappedRound implements AutoCloseable {
     submit();
   }
 
-  /** Once this has returned, the round is with the actor, before any later message. */
+  /** Synchronized so that, on return, the actor has the round before any later message. */
   private synchronized void submit() {
     Lease lease = delta.getAndSet(null);
     if (lease != null) {
@@ -124,16 +122,11 @@ final class OverlappedRound implements AutoCloseable {
     return !hasBase && base == null && abandoned == null;
   }
 
-  /** The next round; null if the worker then waits for an answer. */
   @Nullable TrainOrder next() {
     return next;
   }
 
-  /**
-   * Completes the round after its last step.
-   *
-   * @return whether its steps are discarded
-   */
+  /** Completes the round after its last step, and returns whether its steps are discarded. */
   boolean end(TrainedRound result) {
     applyBase();
     if (hasBase) {
@@ -145,7 +138,6 @@ final class OverlappedRound implements AutoCloseable {
     return true;
   }
 
-  /** Releases its vectors. */
   @Override
   public void close() {
     Lease unsent = delta.getAndSet(null);

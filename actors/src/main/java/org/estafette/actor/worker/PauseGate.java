@@ -30,12 +30,10 @@ final class PauseGate {
     notifyAll();
   }
 
-  /** Called when a round begins. */
   synchronized void enter() {
     inRound = true;
   }
 
-  /** Called when a round has ended. */
   synchronized void leave() {
     inRound = false;
     notifyIfPaused();

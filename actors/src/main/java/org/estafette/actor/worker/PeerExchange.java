@@ -70,7 +70,6 @@ final class PeerExchange implements WorkerExchange {
   private WorkerMessage.@Nullable Assign assignment;
   private @Nullable CoordinatedPeer peer;
 
-  /** That of the latest {@link #peer}. */
   private @Nullable PeerHistory history;
 
   PeerExchange(
@@ -206,7 +205,6 @@ final class PeerExchange implements WorkerExchange {
     return new View(Objects.requireNonNull(slot.id()), slot.incarnation(), n.generation(), live);
   }
 
-  /** Closes the streams to endpoints without a live worker. */
   private void forgetGone(
       Map<Integer, WorkerMessage.Address> before, Map<Integer, WorkerMessage.Address> now) {
     Set<Endpoint> live = new HashSet<>();
@@ -288,7 +286,7 @@ final class PeerExchange implements WorkerExchange {
     answerWanted();
   }
 
-  /** The channel's queue is full: tries again later, unless a newer request has come. */
+  /** The channel's queue is full, so this tries again later, unless a newer request has come. */
   private void onParametersNotSent(WorkerMessage.ParametersNotSent m) {
     context.getLog().info("{}: parameters not sent yet: {}", setup.key(), m.reason());
     if (wanted == null) {
@@ -349,7 +347,7 @@ final class PeerExchange implements WorkerExchange {
     }
   }
 
-  /** The run actor says when the others have its work, or takes the model itself. */
+  /** The run actor lets the worker go once its neighbours or the run's mean have its work. */
   @Override
   public boolean beginLeaving(Departure why) {
     if (peer == null || !peer.hasModel() || registered == null || !server.registered()) {
@@ -368,7 +366,7 @@ final class PeerExchange implements WorkerExchange {
     }
     CoordinatedPeer p = peer;
     if (p == null || !p.hasModel()) {
-      // Until it has synchronized with its neighbours, its parameters must not enter the mean.
+      // A worker that has no model from its neighbours yet must stay out of the mean.
       server.tell(new ServerMessage.NoParameters(self.slot(), slot.incarnation(), w.id()));
       wanted = null;
       return;
@@ -392,7 +390,6 @@ final class PeerExchange implements WorkerExchange {
             why -> me.tell(new WorkerMessage.ParametersNotSent(w, why)));
   }
 
-  /** Ends the current incarnation. */
   private void leave() {
     PeerId self = slot.id();
     if (self != null) {

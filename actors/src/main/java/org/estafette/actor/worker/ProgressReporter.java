@@ -30,8 +30,8 @@ final class ProgressReporter implements AutoCloseable {
   private Traffic.Count told = Traffic.Count.NONE;
 
   /**
-   * What the listener knows of unfinished rounds. An overlapped one may report steps before the
-   * round before it is done.
+   * The steps of unfinished rounds that the listener has been told of. An overlapped round may
+   * report steps before the previous round is done.
    */
   private final Map<Long, TrainedRound> unfinished = new TreeMap<>();
 
@@ -51,7 +51,7 @@ final class ProgressReporter implements AutoCloseable {
     run = name;
   }
 
-  /** Call this after each message: it finds out what has changed. */
+  /** Tells the listener what has changed. Call this after each message. */
   void update(boolean paused) {
     PeerId self = slot.id();
     if (self != null && registration != slot.registration()) {
@@ -95,10 +95,7 @@ final class ProgressReporter implements AutoCloseable {
     }
   }
 
-  /**
-   * @param soFar all steps of that round
-   * @param over whether it has ended with them
-   */
+  /** Reports new steps. {@code soFar} covers the whole round, which may be {@code over}. */
   void trained(long number, TrainedRound soFar, boolean over) {
     TrainedRound known = over ? unfinished.remove(number) : unfinished.put(number, soFar);
     unfinished.keySet().removeIf(round -> round < number - 1);
@@ -129,12 +126,11 @@ final class ProgressReporter implements AutoCloseable {
     reportLink(ping);
   }
 
-  /** Sends the last figures. */
   void leaving() {
     reportLink(null);
   }
 
-  /** Tells the run why a worker that it has never heard of will not come. */
+  /** Tells the run why a worker that has not registered will not join. */
   void failedEarly(String why, boolean forGood) {
     server.tell(new ServerMessage.NodeFailed(setup.key(), setup.facts().host(), why, forGood));
   }

@@ -37,12 +37,10 @@ import org.slf4j.LoggerFactory;
 final class ScoringThread extends Thread {
   private static final Logger LOG = LoggerFactory.getLogger(ScoringThread.class);
 
-  /** The registration of the worker that was asked. */
+  /** Identifies the worker that was asked, for the answer. */
   record Asked(int slot, int incarnation) {}
 
-  /**
-   * @param model that the task brings along; null if it brings none
-   */
+  /** Work for this thread, with a model that is closed afterwards; null for none. */
   private record Task(Runnable work, @Nullable Lease model) {}
 
   private final LinkedBlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
@@ -78,7 +76,7 @@ final class ScoringThread extends Thread {
     offer(new Task(() -> answer(as, request.id(), () -> work(request)), null));
   }
 
-  /** Answers a request to prepare, and loads the worker's own copy. This thread owns the lease. */
+  /** Prepares a validation with the worker's own copy of the model, and takes over the lease. */
   void ask(Asked as, ForScorer request, Lease copy) {
     Supplier<Result> work =
         () -> {
@@ -93,7 +91,7 @@ final class ScoringThread extends Thread {
   void load(Asked as, long id, Lease model) {
     Runnable work =
         () -> {
-          // A frame may arrive long after its request has timed out.
+          // A model may arrive long after its request has timed out.
           if (VectorDigests.of(model.vector()).equals(awaited)) {
             answer(as, id, () -> load(model.retain()));
           }
@@ -152,7 +150,6 @@ final class ScoringThread extends Thread {
     }
   }
 
-  /** What has come of a request. */
   private record Result(@Nullable Measurement measured, Scored scored) {
     static final Result DONE = new Result(null, new Scored(false, null, 0, null));
   }
@@ -239,7 +236,7 @@ final class ScoringThread extends Thread {
     return scorer;
   }
 
-  /** Null if it lacks that batch. Nothing is told about data of the node's own. */
+  /** The checksum of a held-out batch; null if it is missing, or the node's data is its own. */
   private @Nullable Integer checksum(int index) {
     return parts.feed().ownData() || index < 0 || index >= batches.count()
         ? null
@@ -259,7 +256,7 @@ final class ScoringThread extends Thread {
   }
 
   private void receive(List<Integer> tokens) {
-    // An answer that is continued comes back as a part of its prompt.
+    // A generated answer that is continued comes back as part of a longer prompt.
     int longestText = ChatSettings.answerContext(parts.config(), parts.config().model().context());
     if (received.size() + tokens.size() > Math.max(2L * batchTokens, longestText)) {
       throw new IllegalArgumentException("more tokens than a batch of " + batchTokens + " has");
@@ -292,7 +289,7 @@ final class ScoringThread extends Thread {
     return new Batch.Tokens(rows, tokens / rows, inputs, targets);
   }
 
-  /** They become indices on the device. */
+  /** Tokens become indices on the device, so they must be within the vocabulary. */
   private void checkTokens(int[] tokens, int least) {
     int vocabulary = parts.dataset().tokenizer().vocabulary();
     for (int token : tokens) {

@@ -13,8 +13,8 @@ import org.estafette.training.process.ScriptLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what a script says about its loops to the run, until an answer has come. The training
- * thread uses it as a {@link LoopContact}, and the worker's actor does the rest.
+ * Reports a script's loops to the run, and repeats each report until it is answered. The training
+ * thread calls the methods of {@link LoopContact}, and the worker's actor all others.
  */
 final class ScriptContact implements LoopContact {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(3);
@@ -58,13 +58,12 @@ final class ScriptContact implements LoopContact {
     return awaited.join();
   }
 
-  /** The loop is told again, because the run forgets a worker's loop when it registers anew. */
+  /** Reports the loop again, because the run forgets a worker's loop when it registers anew. */
   synchronized void on(WorkerMessage.ScriptPlaced m) {
     placed = m;
     ask();
   }
 
-  /** Whether the run has placed that incarnation. */
   synchronized boolean hasPlaced(int incarnation) {
     return placed != null && placed.incarnation() == incarnation;
   }
@@ -85,7 +84,7 @@ final class ScriptContact implements LoopContact {
     }
   }
 
-  /** Nobody waits for the run any more. */
+  /** Unblocks a script that waits for the run's answer. */
   synchronized void close() {
     closed = true;
     answer.complete(LoopAnswer.NONE);

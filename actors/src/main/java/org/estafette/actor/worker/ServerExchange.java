@@ -58,7 +58,7 @@ public final class ServerExchange implements WorkerExchange {
   /** Sequence number of the newest push since the last registration. */
   private long sent;
 
-  /** The same for the newest message whose answer was reported. */
+  /** Sequence number of the newest message whose answer was reported to the listener. */
   private long reported;
 
   /** When the newest message to the server was sent. */
@@ -155,7 +155,7 @@ public final class ServerExchange implements WorkerExchange {
     setup.port().register(TensorPort.directOf(id), sink);
 
     negotiateCodec(w);
-    // Other members would see what a worker learns from data of its own.
+    // A worker with its own data stays out, since other members would see its updates.
     boolean direct = !setup.port().isGuest() && !setup.facts().ownData();
     ServerWorker own = direct ? setup.parts().servers().reachingOthers(newWorker()) : newWorker();
     participant = setup.subserver().map(to -> to.redirect().apply(own)).orElse(own);
@@ -304,7 +304,7 @@ public final class ServerExchange implements WorkerExchange {
       sent = push.header().sequence();
       if (faults.corrupt(push.delta())) {
         EncodedVector.changed(push.delta());
-        // An outline would hide the poison.
+        // The push goes without its outline, which was computed before and would hide the poison.
         return new PseudoGradient(push.header(), push.delta(), push.report());
       }
     }

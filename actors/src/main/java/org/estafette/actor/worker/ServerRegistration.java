@@ -87,17 +87,13 @@ public final class ServerRegistration {
     }
   }
 
-  /** A guest's workers outlast its link, whereas a member starts new ones when it rejoins. */
+  /** A guest's workers must outlast a lost link, whereas a member starts new ones on rejoining. */
   private Duration timeout() {
     Duration rejoin = config.network().cluster().rejoinWithin();
     return port.isGuest() && rejoin.compareTo(TIMEOUT) > 0 ? rejoin : TIMEOUT;
   }
 
-  /**
-   * The model is loaded: the worker can train now.
-   *
-   * @param scriptWantsModel whether its script wants the run's model after its loop
-   */
+  /** Registers the worker, now that its model is loaded. */
   public void ready(boolean scriptWantsModel) {
     wantsModel = scriptWantsModel;
     ready = true;
@@ -115,12 +111,10 @@ public final class ServerRegistration {
     timers.startSingleTimer(REGISTER, new WorkerMessage.TimerDue(REGISTER), RETRY_INTERVAL);
   }
 
-  /** The worker is registered: stops repeating. */
   public void confirmed() {
     timers.cancel(REGISTER);
   }
 
-  /** Whether the model is loaded. */
   boolean loaded() {
     return ready;
   }

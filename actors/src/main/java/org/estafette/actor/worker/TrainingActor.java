@@ -82,7 +82,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final ScriptContact loops;
   private final boolean queued;
 
-  /** The processes of this worker that have failed in a row before its present one. */
+  /** How many of this worker's processes have failed in a row before the current one. */
   private final int failuresBefore;
 
   private final BiConsumer<Long, List<Double>> graded;
@@ -93,7 +93,6 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
    */
   private final Deque<WorkerMessage> deferred = new ArrayDeque<>();
 
-  /** Number of the latest pause. */
   private long pause;
 
   private boolean leaving;
@@ -127,7 +126,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.inbox = new WorkerInbox(context.getSelf());
     this.faults = new WorkerFaults(port.activeFaults(), port::killDriver);
 
-    // The link to a subserver is fast.
+    // The link to a subserver is fast, so pushes are not encoded.
     this.encoder = hasSubserver ? null : setup.parts().exchange().newEncoder();
     this.thread =
         new TrainingThread(
@@ -259,7 +258,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.ScriptPlaced m -> loops.on(m);
       case WorkerMessage.LoopBegun m -> loops.ask();
       case WorkerMessage.LoopNoted m -> loops.on(m);
-      // Without its place, a script could not tell its loops. The registration is repeated.
+      // A script cannot report its loops before it is placed, so the registration is left to
+      // repeat.
       case WorkerMessage.Registered m when queued && !loops.hasPlaced(m.incarnation()) -> {}
       case WorkerMessage.PeerRegistered m when queued && !loops.hasPlaced(m.incarnation()) -> {}
       case WorkerMessage.PrepareScorer m when m.ownCopy() -> slot.ask(m, exchange.modelCopy());
@@ -522,7 +522,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     return Behaviors.stopped();
   }
 
-  /** The run waits to hear whether the code after the script's loop succeeds. */
+  /** Handles messages while the code after the script's loop runs, whose result the run awaits. */
   private Behavior<WorkerMessage> afterRun(WorkerMessage message) {
     switch (message instanceof WorkerMessage.Waiting ? inbox.poll() : message) {
       case WorkerMessage.TrainingFailed m -> {

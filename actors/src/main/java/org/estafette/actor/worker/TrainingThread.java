@@ -29,7 +29,6 @@ final class TrainingThread extends Thread {
   private static final long REPORT_NANOS = 1_000_000_000;
 
   sealed interface Task {
-    /** Releases its vectors. */
     default void close() {}
   }
 
@@ -82,7 +81,7 @@ final class TrainingThread extends Thread {
 
   private record End() implements Task {}
 
-  /** The rounds of a registration, up to this one, that end after their present step. */
+  /** The rounds of a registration, up to this number, end after their current step. */
   private record EndRounds(int registration, long round) {}
 
   private final LinkedBlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
@@ -139,8 +138,8 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Leaves a wait that each round has once out of its time, so that it counts as a cost of the
-   * exchange. Call it before the thread starts.
+   * Excludes a wait that occurs once per round from the round's time, so that it counts as a cost
+   * of the exchange. Call this before the thread starts.
    */
   void excludeWait(LongSupplier nanos) {
     idleNanos = nanos;
@@ -180,9 +179,7 @@ final class TrainingThread extends Thread {
     toEnd = new EndRounds(ofRegistration, round);
   }
 
-  /**
-   * What this worker's side takes for an exchange. This thread adds the copies that it waits for.
-   */
+  /** The processor time of an exchange. This thread adds the copies that it waits for. */
   ComputingTime computing() {
     return computing;
   }
@@ -198,19 +195,12 @@ final class TrainingThread extends Thread {
   /**
    * Evaluates these parameters after the current round, or between steps of an overlapped one. This
    * thread owns the lease from now on.
-   *
-   * @param id of the request
    */
   void evaluate(long id, Lease model) {
     offer(new Evaluate(id, model));
   }
 
-  /**
-   * Lets a script that is out of data go on with this model. This thread owns the lease from now
-   * on.
-   *
-   * @param id to confirm
-   */
+  /** Lets a script that is out of data go on with this model, and takes over the lease. */
   void release(long id, Lease model) {
     tell.accept(new WorkerMessage.Released());
     offer(new Release(model));
@@ -224,12 +214,7 @@ final class TrainingThread extends Thread {
     }
   }
 
-  /**
-   * Keeps the run's final model, to give it to the script at the {@link #end}. This thread owns the
-   * lease from now on.
-   *
-   * @param id to confirm
-   */
+  /** Takes over the run's final model, which the script gets at the {@link #end}. */
   synchronized void finishWith(long id, Lease model) {
     if (ended || finalModel != null) {
       model.close();
@@ -249,12 +234,16 @@ final class TrainingThread extends Thread {
     asksScript = true;
   }
 
-  /** Says whom a script tells of its loops. Call it before the thread starts. */
+  /**
+   * Sets the receiver of a script's reports about its loops. Call this before the thread starts.
+   */
   void tellLoopsTo(LoopContact run) {
     loops = run;
   }
 
-  /** Says what to do when a script's data ends within a round. Call it before the thread starts. */
+  /**
+   * Sets the action for a script's data ending within a round. Call this before the thread starts.
+   */
   void beforeLastPush(Runnable action) {
     beforeLastPush = action;
   }
@@ -271,12 +260,12 @@ final class TrainingThread extends Thread {
     return finalModel != null && !ended;
   }
 
-  /** What the script has answered; null if there is none, or it was not asked. */
+  /** The script's initial parameters; null if there is no script, or it was not asked. */
   @Nullable InitialParameters ofScript() {
     return ofScript;
   }
 
-  /** Whether the code after a script's loop runs or is about to, which takes its time. */
+  /** Whether the code after a script's loop is running or about to, which may take long. */
   boolean afterLoop() {
     return released || finalModel != null;
   }
@@ -290,7 +279,6 @@ final class TrainingThread extends Thread {
     gate.close(onPaused);
   }
 
-  /** Resumes after {@link #pause}. */
   void resume() {
     gate.open();
   }
@@ -304,7 +292,6 @@ final class TrainingThread extends Thread {
     return speed;
   }
 
-  /** Whether the model is loaded. */
   boolean loaded() {
     return loaded && !ending;
   }
@@ -389,7 +376,6 @@ final class TrainingThread extends Thread {
     }
   }
 
-  /** Tells the actor if the trainer's script is out of data. */
   private boolean reportsOutOfData(LocalTrainer t) {
     if (t instanceof ProcessTrainer script && script.outOfData().isPresent()) {
       tell.accept(new WorkerMessage.OutOfData(script.outOfData().getAsLong(), script.stopsRun()));

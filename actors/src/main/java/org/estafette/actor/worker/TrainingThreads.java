@@ -25,7 +25,6 @@ public final class TrainingThreads {
     thread.start();
   }
 
-  /** The same for a thread that validates. */
   synchronized void start(ScoringThread thread) {
     scoring.removeIf(t -> !t.isAlive());
     scoring.add(thread);

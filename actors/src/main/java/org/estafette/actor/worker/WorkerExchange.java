@@ -23,7 +23,7 @@ sealed interface WorkerExchange permits ServerExchange, PeerExchange {
   /** The run's model as this worker last got it, for the caller to close; null if it keeps none. */
   @Nullable Lease modelCopy();
 
-  /** Reports steps that the participant does not know of, as an earlier one had ordered them. */
+  /** Reports discarded steps that an earlier participant had ordered. */
   void wasted(Decision.Wasted steps);
 
   /** Registers as a new incarnation, after the run has stopped counting on this one. */
@@ -32,10 +32,10 @@ sealed interface WorkerExchange permits ServerExchange, PeerExchange {
   /** Ends the participant, which would keep asking for rounds, until the worker registers again. */
   void suspend();
 
-  /** Says that the worker's script has gone through its own share of the batches. */
+  /** Reports that the worker's script has used up its share of the batches. */
   default void outOfData() {}
 
-  /** When a worker leaves on purpose. */
+  /** The situation in which a worker leaves on purpose. */
   enum Departure {
     WHILE_TRAINING,
     WHILE_PAUSED,
@@ -45,6 +45,5 @@ sealed interface WorkerExchange permits ServerExchange, PeerExchange {
   /** Begins to hand in the worker's work; false if there is nothing to wait for. */
   boolean beginLeaving(Departure why);
 
-  /** Releases everything that it holds, when the actor stops. */
   void close();
 }

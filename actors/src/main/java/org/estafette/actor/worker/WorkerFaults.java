@@ -35,7 +35,6 @@ final class WorkerFaults {
       this.downtime = downtime;
     }
 
-    /** Seconds until the replacement starts; infinite if there is none. */
     double downtime() {
       return downtime;
     }
@@ -50,12 +49,10 @@ final class WorkerFaults {
     this.killDriver = killDriver;
   }
 
-  /** Whether the run allows faults. */
   boolean allowed() {
     return activeFaults != null;
   }
 
-  /** Called when the worker has been registered in this slot. */
   void self(PeerId id) {
     self = id;
   }
@@ -86,7 +83,6 @@ final class WorkerFaults {
     return activeFaults == null ? 0 : activeFaults.met(m.id());
   }
 
-  /** Seconds until this worker is no longer frozen. */
   double frozenFor() {
     NodeFaults faults = activeFaults;
     PeerId me = self;

@@ -18,15 +18,10 @@ import org.jspecify.annotations.Nullable;
  * What a worker's actor needs.
  *
  * @param key identifies the worker across restarts: a replacement with the same key gets its slot
- * @param index of the worker in the configuration, which determines its device
- * @param run number of the run
- * @param parts of the run, which the workers of a node share
- * @param port for tensors
+ * @param index the worker's position in the configuration, which determines its device
  * @param threads keeps track of the training thread, which may outlive the actor by a step
- * @param facts what it tells the run about its machine
- * @param listener follows its progress
- * @param trainer makes its trainer from its encoder, on its own thread
- * @param subserver with which it exchanges; empty for the run's own server
+ * @param trainer makes the trainer from the worker's encoder, on the training thread
+ * @param subserver the server with which the worker exchanges; empty for the run's own
  */
 public record WorkerSetup(
     String key,
@@ -45,7 +40,7 @@ public record WorkerSetup(
    *
    * @param role with which the worker registers
    * @param lost why the worker gives up its round when it has to register again
-   * @param redirect has the worker's participant address that server
+   * @param redirect wraps the worker's participant so that it addresses the subserver
    */
   public record Subserver(String role, String lost, UnaryOperator<ServerWorker> redirect) {}
 
@@ -86,7 +81,7 @@ public record WorkerSetup(
     return trainer.apply(encoder);
   }
 
-  /** A copy that trains in another way. */
+  /** A copy with another trainer. */
   public WorkerSetup training(Function<@Nullable PushEncoder, LocalTrainer> other) {
     return new WorkerSetup(
         key, index, run, parts, port, threads, facts, listener, other, subserver);

@@ -25,7 +25,7 @@ final class WorkerSlot implements AutoCloseable {
   private final AtomicReference<Traffic.Count> traffic = new AtomicReference<>(Traffic.Count.NONE);
   private final Consumer<WorkerMessage> tell;
 
-  /** Started by the first request. */
+  /** The validation thread, which the first request starts. */
   private volatile @Nullable ScoringThread scoring;
 
   private volatile ScoringThread.@Nullable Asked asked;
@@ -66,7 +66,6 @@ final class WorkerSlot implements AutoCloseable {
     return id;
   }
 
-  /** The incarnation that the worker was given with the slot. */
   int incarnation() {
     return incarnation;
   }
@@ -115,7 +114,6 @@ final class WorkerSlot implements AutoCloseable {
     }
   }
 
-  /** Frees the model that the scorer has loaded. */
   void unloadScorer() {
     ScoringThread scorer = scoring;
     if (scorer != null) {
@@ -148,7 +146,6 @@ final class WorkerSlot implements AutoCloseable {
     }
   }
 
-  /** Stops receiving models, and ends the scorer. */
   @Override
   public void close() {
     leave();

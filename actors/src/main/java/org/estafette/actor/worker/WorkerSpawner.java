@@ -28,12 +28,12 @@ public final class WorkerSpawner {
     return worker;
   }
 
-  /** Does for a host what a worker does when it learns that the run is over. */
+  /** Publishes the run's end on a node that only hosts a part of the model, as a worker would. */
   public static void announce(ActorSystem<?> system, String reason) {
     system.classicSystem().eventStream().publish(new WorkerMessage.RunOver(reason));
   }
 
-  /** Tells {@code to} why the run is over, before each worker that ends for that reason. */
+  /** Tells {@code to} why the run is over, before it can see any worker end for that reason. */
   public static void subscribe(ActorSystem<?> system, ActorRef<WorkerMessage.RunOver> to) {
     // The typed event stream is an actor, which the news of the worker's end could overtake.
     system
@@ -42,9 +42,7 @@ public final class WorkerSpawner {
         .subscribe(Adapter.toClassic(to), WorkerMessage.RunOver.class);
   }
 
-  /**
-   * Seconds until the replacement of a worker that has failed so; empty unless a fault killed it.
-   */
+  /** The seconds until a worker that a fault has killed is replaced; empty for other failures. */
   public static OptionalDouble downtime(Throwable failure) {
     return failure instanceof WorkerFaults.Killed killed
         ? OptionalDouble.of(killed.downtime())
@@ -58,7 +56,7 @@ public final class WorkerSpawner {
   }
 
   /**
-   * @param failuresBefore the processes of this worker that have failed in a row
+   * @param failuresBefore how many of this worker's processes have failed in a row
    */
   static ActorRef<WorkerMessage> start(
       ActorContext<?> context, WorkerSetup setup, String name, int failuresBefore) {
