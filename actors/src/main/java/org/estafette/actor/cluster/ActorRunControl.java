@@ -12,27 +12,17 @@ import org.estafette.training.monitor.RunControl;
 import org.estafette.training.run.PausableClock;
 import org.jspecify.annotations.Nullable;
 
-/** Sends commands to the run's actor. Commands still unanswered when the run ends fail. */
-final class ActorRunControl implements RunControl {
-  private final Consumer<ServerMessage> tell;
-  private final CompletableFuture<RunResult> result;
-  private final @Nullable FaultInjection faults;
-  private final PausableClock clock;
-
-  /**
-   * @param faults the run's fault injection; null if the run allows no faults
-   */
-  ActorRunControl(
-      Consumer<ServerMessage> tell,
-      CompletableFuture<RunResult> result,
-      @Nullable FaultInjection faults,
-      PausableClock clock) {
-    this.tell = tell;
-    this.result = result;
-    this.faults = faults;
-    this.clock = clock;
-  }
-
+/**
+ * Sends commands to the run's actor. Commands still unanswered when the run ends fail.
+ *
+ * @param faults null if the run allows no faults
+ */
+record ActorRunControl(
+    Consumer<ServerMessage> tell,
+    CompletableFuture<RunResult> result,
+    @Nullable FaultInjection faults,
+    PausableClock clock)
+    implements RunControl {
   private CompletionStage<Reply> ask(
       Function<CompletableFuture<Reply>, ServerMessage.Command> command) {
     CompletableFuture<Reply> reply = new CompletableFuture<>();
@@ -84,8 +74,7 @@ final class ActorRunControl implements RunControl {
 
   @Override
   public CompletionStage<Reply> fault(String fault, String by) {
-    FaultInjection f = faults;
-    if (f == null) {
+    if (faults == null) {
       return CompletableFuture.completedFuture(
           new Reply.Conflict(
               "estafette.faults.enabled = false (expected true to inject faults); start the run"
@@ -94,7 +83,7 @@ final class ActorRunControl implements RunControl {
     CompletableFuture<Reply> reply = new CompletableFuture<>();
     failAtEnd(reply);
     if (!reply.isDone()) {
-      f.inject(fault, clock.getAsDouble(), reply);
+      faults.inject(fault, clock.getAsDouble(), reply);
     }
     return reply;
   }

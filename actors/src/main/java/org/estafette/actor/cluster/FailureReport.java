@@ -24,9 +24,12 @@ final class FailureReport {
    * @param key a member's key, by which the run recognizes it when it leaves; empty for a guest
    */
   static ServerMessage.NodeFailed of(String key, WorkerRole.Plan plan, Throwable cause) {
-    Throwable why =
-        cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
-    return new ServerMessage.NodeFailed(key, LocalFacts.hostName(), reason(plan, why), false);
+    return new ServerMessage.NodeFailed(
+        key, LocalFacts.hostName(), reason(plan, unwrapped(cause)), false);
+  }
+
+  static Throwable unwrapped(Throwable e) {
+    return e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
   }
 
   private static String reason(WorkerRole.Plan plan, Throwable why) {

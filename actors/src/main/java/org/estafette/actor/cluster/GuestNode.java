@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.gateway.GuestLink;
@@ -92,7 +91,7 @@ final class GuestNode implements JoinedNode {
    * Starts a node. The caller closes the dialer after it.
    *
    * @throws JoinException if the gateway does not answer, or its run cannot be joined
-   * @throws ConfigException if a setting is invalid
+   * @throws org.estafette.training.config.setting.ConfigException if a setting is invalid
    */
   static GuestNode start(WorkerRole.Plan plan, Dialer dialer) {
     WorkerRole.checkKey(plan.offer().key());
@@ -188,10 +187,7 @@ final class GuestNode implements JoinedNode {
   }
 
   private void fail(Throwable cause) {
-    result.completeExceptionally(
-        cause instanceof CompletionException && cause.getCause() != null
-            ? cause.getCause()
-            : cause);
+    result.completeExceptionally(FailureReport.unwrapped(cause));
   }
 
   @Override

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.AddressSource;
@@ -366,10 +365,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     if (over != null && cause instanceof JoinException) {
       return ended(); // The coordinator has no reason to stay.
     }
-    owner.failed(
-        cause instanceof CompletionException && cause.getCause() != null
-            ? cause.getCause()
-            : cause);
+    owner.failed(FailureReport.unwrapped(cause));
     return Behaviors.stopped();
   }
 }

@@ -14,18 +14,9 @@ import org.estafette.channel.Endpoint;
 import org.estafette.training.monitor.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
-final class NodeHealthChecks implements NodeHealth, NodeGauges {
-  private final ActorSystem<?> system;
-  private final Supplier<@Nullable NodeResources> parts;
-
-  /**
-   * @param parts the node's resources; null until they are open
-   */
-  NodeHealthChecks(ActorSystem<?> system, Supplier<@Nullable NodeResources> parts) {
-    this.system = system;
-    this.parts = parts;
-  }
-
+/** Checks and measures a node, whose {@code parts} are null until they are open. */
+record NodeHealthChecks(ActorSystem<?> system, Supplier<@Nullable NodeResources> parts)
+    implements NodeHealth, NodeGauges {
   @Override
   public List<Check> checks() {
     NodeResources open = parts.get();

@@ -43,10 +43,8 @@ final class AkkaDiscovery implements AutoCloseable {
     this.discovery = Discovery.get(system).loadServiceDiscovery("akka-dns");
   }
 
-  /**
-   * @throws LookupException with the reason only; the caller adds what was looked up
-   */
-  List<ServiceDiscovery.ResolvedTarget> lookUp(Lookup lookup) throws LookupException {
+  /** The targets that DNS names; empty if it has none or does not answer. */
+  List<ServiceDiscovery.ResolvedTarget> lookUp(Lookup lookup) {
     try {
       return discovery
           .lookup(lookup, TIMEOUT)
@@ -54,11 +52,10 @@ final class AkkaDiscovery implements AutoCloseable {
           .get(TIMEOUT.toSeconds() + 1, TimeUnit.SECONDS)
           .getAddresses();
     } catch (ExecutionException | TimeoutException e) {
-      Throwable why = e.getCause() == null ? e : e.getCause();
-      throw new LookupException(why.getMessage() == null ? why.toString() : why.getMessage());
+      return List.of();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LookupException("interrupted");
+      return List.of();
     }
   }
 

@@ -87,15 +87,11 @@ final class DnsLookup implements AddressSource {
       discovery = new AkkaDiscovery(node);
     }
     TreeSet<HostPort> all = new TreeSet<>();
-    try {
-      for (ServiceDiscovery.ResolvedTarget target :
-          discovery.lookUp(Lookup.create(of).withPortName(service).withProtocol(protocol))) {
-        target
-            .getPort()
-            .ifPresent(p -> all.add(new HostPort(target.host().replaceFirst("\\.$", ""), (int) p)));
-      }
-    } catch (LookupException e) {
-      return List.of();
+    for (ServiceDiscovery.ResolvedTarget target :
+        discovery.lookUp(Lookup.create(of).withPortName(service).withProtocol(protocol))) {
+      target
+          .getPort()
+          .ifPresent(p -> all.add(new HostPort(target.host().replaceFirst("\\.$", ""), (int) p)));
     }
     return List.copyOf(all);
   }

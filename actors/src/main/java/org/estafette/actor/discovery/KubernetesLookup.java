@@ -34,7 +34,8 @@ import org.estafette.training.text.Json;
  *
  * <p>Akka's discovery for Kubernetes speaks only TLS 1.2, which an API server may refuse.
  */
-final class KubernetesLookup implements AddressSource {
+record KubernetesLookup(String selector, Path account, Map<String, String> environment)
+    implements AddressSource {
   static final String PORT = "control";
 
   /** Where Kubernetes mounts a pod's service account. */
@@ -42,16 +43,6 @@ final class KubernetesLookup implements AddressSource {
 
   private static final String HOST_VARIABLE = "KUBERNETES_SERVICE_HOST";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  private final String selector;
-  private final Path account;
-  private final Map<String, String> environment;
-
-  KubernetesLookup(String selector, Path account, Map<String, String> environment) {
-    this.selector = selector;
-    this.account = account;
-    this.environment = environment;
-  }
 
   @Override
   public List<HostPort> lookUp() throws LookupException {

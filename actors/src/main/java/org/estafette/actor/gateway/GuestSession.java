@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuestSession implements SocketLink.Side {
   static final int MAX_WORKERS = 256;
-
   private static final int FRAMES_PER_WORKER = 16;
 
   /** After about this many silent ticks, a member would be unreachable too. */

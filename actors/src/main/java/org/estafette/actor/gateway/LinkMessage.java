@@ -37,7 +37,7 @@ sealed interface LinkMessage {
    */
   record Refused(String reason, boolean permanent) implements FromGateway, Last {}
 
-  /** {@link ServerMessage.Register} without the addresses, which the gateway supplies. */
+  /** {@code ServerMessage.Register} without the addresses, which the gateway supplies. */
   record Enrol(String key, boolean wantsModel, NodeFacts facts) implements FromGuest {}
 
   /** {@link HostMessage.RegisterHost} without the addresses, which the gateway supplies. */

@@ -11,8 +11,6 @@ import java.net.BindException;
  * estafette-logback.xml.
  */
 public final class BindFailureFilter extends Filter<ILoggingEvent> {
-  public BindFailureFilter() {}
-
   @Override
   public FilterReply decide(ILoggingEvent event) {
     return event.getLoggerName().startsWith("akka.io.")

@@ -12,8 +12,6 @@ import ch.qos.logback.core.spi.FilterReply;
 public final class ClosedTransportFilter extends Filter<ILoggingEvent> {
   static final String SHUTTING_DOWN = "akka.remote.artery.ArteryTransport$ShuttingDown$";
 
-  public ClosedTransportFilter() {}
-
   @Override
   public FilterReply decide(ILoggingEvent event) {
     return event.getThrowableProxy() != null

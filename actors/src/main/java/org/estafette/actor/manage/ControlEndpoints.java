@@ -18,7 +18,7 @@ import org.estafette.training.monitor.RunState;
 import org.estafette.training.text.Json;
 
 /** The commands to a run. They are refused unless {@code management.writes} is on. */
-final class ControlEndpoints {
+record ControlEndpoints(ManagedNode.Run run, boolean writes) {
   /** Writing a checkpoint of a large model takes time; after this timeout the answer says so. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -26,15 +26,7 @@ final class ControlEndpoints {
   private static final String FAULT =
       "a fault, {\"kind\": \"kill\", \"who\": \"worker-0\"}, or {\"plan\": \"lossy\"}";
 
-  private final ManagedNode.Run run;
-  private final boolean writes;
-
   private record Done(String detail, RunState state) {}
-
-  private ControlEndpoints(ManagedNode.Run run, boolean writes) {
-    this.run = run;
-    this.writes = writes;
-  }
 
   static List<HttpOperation> of(ManagedNode.Run run, boolean writes) {
     ControlEndpoints c = new ControlEndpoints(run, writes);

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>A reader for which {@link #MAX_QUEUED} events are queued is disconnected, and can reconnect
  * with the id of the last event that it saw. Slow readers never delay the run.
  */
-final class EventStream {
+record EventStream(RunView view, EventReaders readers) {
   /**
    * Maximum number of events queued for one reader: the 4096 that a run stores, which a reader may
    * request at once, and some new ones. A reader further behind has missed events anyway.
@@ -35,16 +35,7 @@ final class EventStream {
   private static final Duration HEARTBEAT = Duration.ofSeconds(10);
   private static final ByteString BEAT = ByteString.fromString(": heartbeat\n\n");
 
-  private final RunView view;
-
   private record Hello(String run, long next) {}
-
-  private final EventReaders readers;
-
-  EventStream(RunView view, EventReaders readers) {
-    this.view = view;
-    this.readers = readers;
-  }
 
   HttpResponse answer(AuthorizedRequest call) {
     long next = view.history(2).next();

@@ -21,8 +21,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Passes requests on to the management's endpoints, the dashboard's files or Akka Management's
  * routes, after authorization.
+ *
+ * @param files answers GET requests that match no endpoint; returns null if there is no such file
  */
-final class RequestRouter {
+record RequestRouter(
+    RequestAuthorizer authorizer,
+    List<HttpOperation> endpoints,
+    Function<AuthorizedRequest, @Nullable HttpResponse> files,
+    Function<HttpRequest, CompletionStage<HttpResponse>> akka,
+    Materializer materializer) {
   private static final Logger LOG = LoggerFactory.getLogger(RequestRouter.class);
   private static final List<HttpHeader> SECURITY_HEADERS =
       List.of(
@@ -33,29 +40,6 @@ final class RequestRouter {
               "Content-Security-Policy",
               "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none';"
                   + " form-action 'none'"));
-
-  private final RequestAuthorizer authorizer;
-  private final List<HttpOperation> endpoints;
-  private final Function<AuthorizedRequest, @Nullable HttpResponse> files;
-  private final Function<HttpRequest, CompletionStage<HttpResponse>> akka;
-  private final Materializer materializer;
-
-  RequestRouter(
-      RequestAuthorizer authorizer,
-      List<HttpOperation> endpoints,
-      Function<AuthorizedRequest, @Nullable HttpResponse> files,
-      Function<HttpRequest, CompletionStage<HttpResponse>> akka,
-      Materializer materializer) {
-    this.authorizer = authorizer;
-    this.endpoints = endpoints;
-    this.files = files;
-    this.akka = akka;
-    this.materializer = materializer;
-  }
-
-  List<HttpOperation> endpoints() {
-    return endpoints;
-  }
 
   CompletionStage<HttpResponse> answer(HttpRequest request) {
     CompletionStage<HttpResponse> answer;

@@ -12,7 +12,6 @@ import org.estafette.training.monitor.RunView;
 
 final class StatusEndpoints {
   private static final int POINTS = 400;
-
   private static final int MAX_POINTS = 10_000;
 
   private final RunView view;

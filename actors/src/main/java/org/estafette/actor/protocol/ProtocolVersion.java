@@ -13,7 +13,6 @@ import org.estafette.training.wire.Protocol;
  */
 public record ProtocolVersion(String release, int wire) {
   public static final String RELEASE = readRelease();
-
   public static final ProtocolVersion OWN = new ProtocolVersion(RELEASE, Protocol.VERSION);
 
   public ProtocolVersion {

@@ -23,9 +23,7 @@ final class GuestKeys {
 
   private final WorkerRegistry workers;
   private final double patience;
-
   private final Map<String, Holder> holders = new HashMap<>();
-
   private final Map<String, Wait> waits = new HashMap<>();
 
   GuestKeys(WorkerRegistry workers, Duration workerTimeout) {

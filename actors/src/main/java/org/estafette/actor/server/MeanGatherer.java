@@ -47,7 +47,6 @@ final class MeanGatherer implements AutoCloseable {
   private double longestRound;
 
   private long lastRequestId;
-
   private @Nullable ParameterCollection collection;
 
   /**

@@ -1,7 +1,5 @@
 package org.estafette.actor.server;
 
-import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,6 +19,7 @@ import org.estafette.actor.server.MeanGatherer.When;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.ledger.LoopLedger;
+import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
@@ -54,6 +53,7 @@ final class MeanModel implements ModelSource {
   private final MeanGatherer gatherer;
   private final PeerDriver driver;
   private final PeerGroup peers;
+  private final PeerLedger ledger;
 
   /** Rounds that ended after the run did. They count only if the final mean holds them. */
   private final List<ServerMessage.Mixed> lateRounds = new ArrayList<>();
@@ -78,22 +78,17 @@ final class MeanModel implements ModelSource {
   private @Nullable Lease mean;
   private @Nullable ServerState state;
 
-  MeanModel(
-      ActorContext<ServerMessage> context,
-      TimerScheduler<ServerMessage> timers,
-      PausableTimers<ServerMessage> pausable,
-      RunActor.Setup setup,
-      WorkerRegistry workers,
-      ModelSource.Run run) {
-    this.pausable = pausable;
-    this.setup = setup;
+  MeanModel(Setup source) {
+    this.pausable = source.pausable();
+    this.setup = source.actor();
     this.config = setup.config();
     this.monitor = setup.log().monitor();
-    this.workers = workers;
-    this.run = run;
-    this.gatherer = new MeanGatherer(context, pausable, workers, this::takeMean);
-    this.driver = new PeerDriver(context, timers, pausable, setup, workers, run, this::backAtMean);
-    this.peers = driver.group();
+    this.workers = source.workers();
+    this.run = source.run();
+    this.gatherer = new MeanGatherer(source.context(), pausable, workers, this::takeMean);
+    this.driver = new PeerDriver(source, this::backAtMean);
+    this.peers = driver.group;
+    this.ledger = driver.ledger;
 
     ServerState resume = setup.start().resume();
     if (resume != null) {
@@ -118,10 +113,11 @@ final class MeanModel implements ModelSource {
     if (ending != null) {
       return;
     }
-    if (!driver.leaving().isEmpty() && pausable.paused()) {
+    if (!ledger.leaving().isEmpty() && pausable.paused()) {
       gatherer.dropUnlessImmediate();
     }
-    if (!gatherer.isPending() && driver.releaseLeaving(pausable.paused())) {
+    // The ledger releases the leaving workers whose work is safe. Any others need a new mean.
+    if (!gatherer.isPending() && ledger.settle(pausable.paused(), now())) {
       handingIn = true;
       gather(When.AT_ONCE);
     }
@@ -147,22 +143,22 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void admit(PeerId worker, boolean ownData, boolean divides) {
-    driver.coordinator().members().admit(worker, ownData, divides);
+    ledger.coordinator().members().admit(worker, ownData, divides);
   }
 
   @Override
   public void extraSteps(boolean extra) {
-    driver.coordinator().members().extraSteps(extra);
+    ledger.coordinator().members().extraSteps(extra);
   }
 
   @Override
   public String whyUnused(PeerId worker) {
-    return driver.whyUnused(worker);
+    return driver.membership.whyUnused(worker);
   }
 
   @Override
   public ExchangeTimes exchangeTimes() {
-    return driver.exchangeTimes();
+    return driver.membership.exchangeTimes();
   }
 
   @Override
@@ -183,7 +179,7 @@ final class MeanModel implements ModelSource {
     TreeMap<Long, List<PeerId>> byRound =
         workers.all().stream()
             .map(RegisteredWorker::id)
-            .filter(id -> !driver.isLeftOut(id))
+            .filter(id -> !driver.membership.isLeftOut(id))
             .collect(Collectors.groupingBy(gatherer::round, TreeMap::new, Collectors.toList()));
     return byRound.isEmpty() ? List.of() : byRound.firstEntry().getValue();
   }
@@ -257,7 +253,7 @@ final class MeanModel implements ModelSource {
     }
     if (ending == null) {
       gatherer.dropUnlessImmediate();
-      driver.onLeaving(m);
+      ledger.leaving(worker, m.idle(), now());
     } else if (ended()) {
       driver.release(worker);
     } else {
@@ -287,7 +283,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public List<PeerId> settle(List<PeerId> going) {
-    List<PeerId> safe = driver.dispensable(going).orElseGet(() -> saveInMean() ? going : List.of());
+    List<PeerId> safe = ledger.dispensable(going).orElseGet(() -> saveInMean() ? going : List.of());
     safe.forEach(driver::excuse);
     return safe;
   }
@@ -295,14 +291,14 @@ final class MeanModel implements ModelSource {
   /** Returns whether the mean holds all rounds, and asks for a new mean if it does not. */
   private boolean saveInMean() {
     gatherer.dropUnlessImmediate();
-    outdated |= answered && driver.inMean().rounds() != monitor.now().version();
+    outdated |= answered && ledger.inMean().rounds() != monitor.now().version();
     if (outdated && !gatherer.isPending()) {
       gather(When.AT_ONCE);
     }
     if (gatherer.isPending()) {
       return false;
     }
-    driver.allGo();
+    ledger.allGo();
     return true;
   }
 
@@ -311,7 +307,7 @@ final class MeanModel implements ModelSource {
    * rounds, and a round may never end if the run is paused or a worker is leaving.
    */
   private boolean canAwaitRound() {
-    return driver.leaving().isEmpty()
+    return ledger.leaving().isEmpty()
         && !pausable.paused()
         && !ConfiguredPeers.asynchronous(config);
   }
@@ -336,7 +332,7 @@ final class MeanModel implements ModelSource {
     }
     outdated = false;
 
-    PeerProgress progress = driver.endMean(from.answered());
+    PeerProgress progress = ledger.endMean(from.answered());
     ParameterMean.Result result = from.result();
     answered = result != null;
     if (result != null) {
@@ -383,8 +379,8 @@ final class MeanModel implements ModelSource {
             .peers()
             .state(
                 parameters.vector(),
-                driver.inMean(),
-                driver.coordinator().length(),
+                ledger.inMean(),
+                ledger.coordinator().length(),
                 peers.generation(),
                 workers.incarnations());
   }
@@ -396,7 +392,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public boolean finished() {
-    return driver.coordinator().finished();
+    return ledger.coordinator().finished();
   }
 
   @Override
@@ -407,7 +403,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    driver.resize(setup.budget().steps(tokens));
+    ledger.resize(setup.budget().steps(tokens), now());
   }
 
   @Override
@@ -431,7 +427,7 @@ final class MeanModel implements ModelSource {
   @Override
   public void end(RunEnd end) {
     ending = end;
-    leavingAtEnd.addAll(driver.leaving());
+    leavingAtEnd.addAll(ledger.leaving());
     gatherer.drop();
     if (!peers.started()) {
       workers.dismiss(end.reason());

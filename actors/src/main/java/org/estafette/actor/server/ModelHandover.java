@@ -12,13 +12,9 @@ import java.util.Set;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.algorithm.GlobalModel;
-import org.estafette.algorithm.Header;
-import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
-import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,28 +26,16 @@ final class ModelHandover {
   private static final int TIMEOUTS = 10;
 
   private final ActorContext<ServerMessage> context;
-  private final long run;
-  private final long generation;
-  private final TensorPort port;
+  private final RunActor.Setup setup;
   private final ModelStates model;
-  private final Duration workerTimeout;
   private final Set<RegisteredWorker> unconfirmed = new HashSet<>();
   private long sequence;
   private @Nullable Cancellable timeout;
 
-  ModelHandover(
-      ActorContext<ServerMessage> context,
-      long run,
-      long generation,
-      TensorPort port,
-      ModelStates model,
-      Duration workerTimeout) {
+  ModelHandover(ActorContext<ServerMessage> context, RunActor.Setup setup, ModelStates model) {
     this.context = context;
-    this.run = run;
-    this.generation = generation;
-    this.port = port;
+    this.setup = setup;
     this.model = model;
-    this.workerTimeout = workerTimeout;
   }
 
   /** Sends the model to each worker; an earlier transfer is no longer awaited. */
@@ -62,18 +46,17 @@ final class ModelHandover {
     }
     long id = ++sequence;
     ActorRef<ServerMessage> self = context.getSelf();
-    Duration limit = workerTimeout.multipliedBy(TIMEOUTS);
+    Duration limit = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
     timeout = context.scheduleOnce(limit, self, new ServerMessage.HandoverOverdue(id));
     try (Lease parameters =
         model.hold(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)))) {
-      Header header = new Header(run, PeerId.SERVER, 0, id, generation, id, 0);
       for (RegisteredWorker worker : to) {
         unconfirmed.add(worker);
-        port.send(
-            worker.endpoint(),
-            TensorPort.evaluatorOf(worker.id()),
-            new GlobalModel(
-                header, parameters.retain(), purpose.code(), new Outcome.Welcome(), null),
+        setup.sendModel(
+            worker,
+            id,
+            parameters.retain(),
+            purpose,
             why -> self.tell(new ServerMessage.HandoverFailed(id, worker.id().slot(), why)));
       }
     }

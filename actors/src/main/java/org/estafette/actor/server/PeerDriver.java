@@ -1,14 +1,10 @@
 package org.estafette.actor.server;
 
-import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.TimerScheduler;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -16,7 +12,6 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.coordinator.RunCoordinator;
 import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.LoopLedger;
 import org.estafette.algorithm.peer.AssignedRound;
@@ -25,7 +20,6 @@ import org.estafette.algorithm.peer.PeerLedger;
 import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.peer.PeerProgress;
 import org.estafette.algorithm.peer.RoundPace;
-import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.history.HistoryListener;
 import org.estafette.training.method.PeerNotes;
 import org.estafette.training.monitor.RunMonitor;
@@ -43,9 +37,9 @@ final class PeerDriver {
   private final ModelSource.Run run;
   private final Runnable backAtMean;
   private final HistoryListener history;
-  private final PeerLedger ledger;
-  private final PeerMembership membership;
-  private final PeerGroup group;
+  final PeerLedger ledger;
+  final PeerMembership membership;
+  final PeerGroup group;
   private final PeerNotes notes;
 
   /**
@@ -60,18 +54,11 @@ final class PeerDriver {
   /**
    * @param backAtMean is called when the run gives up the workers' models for its last mean
    */
-  PeerDriver(
-      ActorContext<ServerMessage> context,
-      TimerScheduler<ServerMessage> timers,
-      PausableTimers<ServerMessage> pausable,
-      RunActor.Setup setup,
-      WorkerRegistry workers,
-      ModelSource.Run run,
-      Runnable backAtMean) {
-    this.setup = setup;
+  PeerDriver(ModelSource.Setup source, Runnable backAtMean) {
+    this.setup = source.actor();
     this.monitor = setup.log().monitor();
-    this.workers = workers;
-    this.run = run;
+    this.workers = source.workers();
+    this.run = source.run();
     this.backAtMean = backAtMean;
     this.history = setup.port().history().newPeerListener();
     this.ledger = setup.parts().peers().newLedger(setup.start().resume(), new ToWorkers());
@@ -80,28 +67,8 @@ final class PeerDriver {
         new PeerNotes(
             setup.config(),
             text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.ADVICE.text(text)));
-    this.group =
-        new PeerGroup(
-            context,
-            timers,
-            pausable,
-            setup.start().run(),
-            setup.port(),
-            setup.log().clock(),
-            setup.config(),
-            monitor,
-            setup.log().live(),
-            notes,
-            setup.start().resume(),
-            workers,
-            ledger,
-            membership,
-            setup.parts().peers());
+    this.group = new PeerGroup(source, notes, ledger, membership);
     this.mostSteps = setup.config().localSteps().count();
-  }
-
-  PeerGroup group() {
-    return group;
   }
 
   /** Call this every few seconds while the run trains. */
@@ -116,20 +83,6 @@ final class PeerDriver {
   void joined(RegisteredWorker worker) {
     membership.joined(worker.id(), Double.NaN);
     group.joined(worker);
-  }
-
-  /** A worker asks to leave; it is released once its work is safe. */
-  void onLeaving(ServerMessage.WantsToLeave m) {
-    ledger.leaving(PeerId.worker(m.slot()), m.idle(), now());
-  }
-
-  List<PeerId> leaving() {
-    return ledger.leaving();
-  }
-
-  /** Releases the workers that need not wait; returns whether others wait for a mean. */
-  boolean releaseLeaving(boolean paused) {
-    return ledger.settle(paused, now());
   }
 
   void release(PeerId worker) {
@@ -156,20 +109,6 @@ final class PeerDriver {
       run.sendAway(worker, "it joins again, to go on from the workers' mean");
       worker.actor().tell(new WorkerMessage.RegisterAgain());
     }
-  }
-
-  /** Whether the worker is in the run, but not in the graph. */
-  boolean isLeftOut(PeerId worker) {
-    return membership.isLeftOut(worker);
-  }
-
-  /** Why the worker is too slow to take part, and what would help; otherwise empty. */
-  String whyUnused(PeerId worker) {
-    return membership.whyUnused(worker);
-  }
-
-  ExchangeTimes exchangeTimes() {
-    return membership.exchangeTimes();
   }
 
   /** Whether a round can have had that many steps, judged by the longest that was ordered. */
@@ -271,31 +210,6 @@ final class PeerDriver {
     return asked;
   }
 
-  PeerProgress endMean(Map<PeerId, Long> averaged) {
-    return ledger.endMean(averaged);
-  }
-
-  /** The work that is in the last mean. */
-  PeerProgress inMean() {
-    return ledger.inMean();
-  }
-
-  Optional<List<PeerId>> dispensable(List<PeerId> going) {
-    return ledger.dispensable(going);
-  }
-
-  void allGo() {
-    ledger.allGo();
-  }
-
-  RunCoordinator coordinator() {
-    return ledger.coordinator();
-  }
-
-  void resize(long batches) {
-    ledger.resize(batches, now());
-  }
-
   Optional<LoopLedger> loops() {
     return setup.parts().feed().queued() ? Optional.of(new OfScripts()) : Optional.empty();
   }
@@ -327,12 +241,12 @@ final class PeerDriver {
 
     @Override
     public void parts(PeerId worker, int parts) {
-      coordinator().members().parts(worker, parts);
+      ledger.coordinator().members().parts(worker, parts);
     }
 
     @Override
     public double done() {
-      return (double) coordinator().samplesDone() / Loop.UNITS;
+      return (double) ledger.coordinator().samplesDone() / Loop.UNITS;
     }
 
     /** Estimates a worker's steps as the mean over all workers, since only the total is known. */
@@ -356,7 +270,11 @@ final class PeerDriver {
       tell(
           id,
           new WorkerMessage.SetPace(
-              pace.steps(), pace.length(), pace.stride(), coordinator().position(), pace.share()));
+              pace.steps(),
+              pace.length(),
+              pace.stride(),
+              ledger.coordinator().position(),
+              pace.share()));
     }
 
     @Override

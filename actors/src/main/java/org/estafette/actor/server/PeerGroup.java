@@ -70,36 +70,24 @@ final class PeerGroup {
   private boolean timedOut;
 
   PeerGroup(
-      ActorContext<ServerMessage> context,
-      TimerScheduler<ServerMessage> timers,
-      PausableTimers<ServerMessage> pausable,
-      long run,
-      TensorPort port,
-      DoubleSupplier clock,
-      RunConfig config,
-      RunMonitor monitor,
-      LiveRun live,
-      PeerNotes notes,
-      @Nullable ServerState resume,
-      WorkerRegistry workers,
-      PeerLedger ledger,
-      PeerMembership membership,
-      DecentralizedExchange exchange) {
-    this.context = context;
-    this.timers = timers;
-    this.pausable = pausable;
-    this.run = run;
-    this.port = port;
-    this.clock = clock;
-    this.config = config;
-    this.monitor = monitor;
-    this.live = live;
+      ModelSource.Setup source, PeerNotes notes, PeerLedger ledger, PeerMembership membership) {
+    RunActor.Setup setup = source.actor();
+    this.context = source.context();
+    this.timers = source.timers();
+    this.pausable = source.pausable();
+    this.workers = source.workers();
+    this.run = setup.start().run();
+    this.port = setup.port();
+    this.clock = setup.log().clock();
+    this.config = setup.config();
+    this.monitor = setup.log().monitor();
+    this.live = setup.log().live();
+    this.exchange = setup.parts().peers();
     this.notes = notes;
-    this.workers = workers;
     this.ledger = ledger;
     this.membership = membership;
-    this.exchange = exchange;
     workers.reserve(config.topology().places());
+    ServerState resume = setup.start().resume();
     if (resume != null) {
       generation = resume.generation();
     }

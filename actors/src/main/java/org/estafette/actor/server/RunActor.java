@@ -10,7 +10,6 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,14 +24,19 @@ import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.host.Hosts;
+import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.DirectShare;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.exchange.CentralExchange;
@@ -113,6 +117,19 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return parts.budget();
     }
 
+    /** Sends a worker's script or scorer a model under that id, and takes over the lease. */
+    void sendModel(
+        RegisteredWorker to,
+        long id,
+        Lease parameters,
+        ModelPurpose purpose,
+        Consumer<String> failed) {
+      Header header = new Header(start.run(), PeerId.SERVER, 0, id, start.generation(), id, 0);
+      GlobalModel model =
+          new GlobalModel(header, parameters, purpose.code(), new Outcome.Welcome(), null);
+      port.send(to.endpoint(), TensorPort.evaluatorOf(to.id()), model, failed);
+    }
+
     /** Fails the run if the actor's constructor throws. */
     void fail(RuntimeException e) {
       hosts.close();
@@ -184,7 +201,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.monitor = setup.log().monitor();
     this.log = setup.log();
     this.config = new LiveConfig(setup.config(), setup.start().origin(), log);
-    PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, setup.log().clock());
+    PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, log.clock());
     this.pauses = new PauseController(timers, pausable, log);
     boolean withoutServer = setup.parts().exchange() instanceof DecentralizedExchange;
     ServerState resume = setup.start().resume();
@@ -207,12 +224,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.links =
         new LinkMonitor(
             monitor.machines(),
-            setup.log().live(),
+            log.live(),
             new LineProbes(setup.parts().model().layout().length()),
             System::nanoTime);
     this.unused = new UnusedWorkers(monitor);
-    Consumer<String> linkNotes =
-        text -> setup.log().event(Metric.RunKind.NOTE, EventTopic.LINK.text(text));
+    Consumer<String> linkNotes = text -> log.event(Metric.RunKind.NOTE, EventTopic.LINK.text(text));
     LineAdvice advice =
         new LineAdvice(
             setup.parts().model().layout().length(),
@@ -227,8 +243,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         Extensions.first(ModelSource.Provider.class, other -> other.source(forSource))
             .orElseGet(() ->
                 switch (setup.parts().exchange()) {
-                  case DecentralizedExchange _ ->
-                      new MeanModel(context, timers, pausable, setup, workers, forSource.run());
+                  case DecentralizedExchange _ -> new MeanModel(forSource);
                   case CentralExchange _ -> new ServerDriver(context, pausable, setup, workers);
                 });
     this.lines = new LineReview(model, links, workers, advice);
@@ -239,9 +254,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             .dispatchers()
             .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
     TensorPort port = setup.port();
-    Duration timeout = setup.config().workers().timeout();
-    this.requests =
-        new WorkerRequests(context, setup.start().run(), setup.start().generation(), port, timeout);
+    this.requests = new WorkerRequests(context, setup);
     this.scoring =
         setup.parts().nodesValidate()
             ? new ScoringNodes(
@@ -260,13 +273,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
                     (worker, why) -> members().setAside(worker, why)));
     this.validations =
         new ValidationScheduler(
-            context, model, monitor, setup.log().clock(), config, evaluator(io), slowLines);
+            context, model, monitor, log.clock(), config, evaluator(io), slowLines);
     this.checkpoints =
         new CheckpointScheduler(
             context, timers, setup.checkpoints(), model, monitor, log, config, io);
-    ModelHandover handover =
-        new ModelHandover(
-            context, setup.start().run(), setup.start().generation(), port, model, timeout);
     this.loops =
         new ScriptLoops(
             monitor,
@@ -279,10 +289,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.scripts =
         new ScriptEndings(
             context,
-            setup.config().workers(),
-            setup.budget().measuresTokens(),
-            setup.parts().engine().runsPrograms(),
-            handover,
+            setup,
             workers,
             model,
             validations,
@@ -379,8 +386,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
                 true,
                 monitor.activity()::set),
             io)
-        : new WorkerEvaluator(
-            requests, workers, setup.checkpoints(), parts, slowLines, setup.log().clock(), io);
+        : new WorkerEvaluator(setup, requests, workers, slowLines, io);
   }
 
   @Override
@@ -444,7 +450,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         reviewLines();
         model.tick();
         if (!ending.hasBegun()) {
-          unused.update(setup.log().clock().getAsDouble(), workers.all(), model::whyUnused);
+          unused.update(log.clock().getAsDouble(), workers.all(), model::whyUnused);
           waits.whileTraining();
           members.dismissOverdueGuests();
           dividing.due(loops::couldDivide).ifPresent(this::note);
@@ -467,8 +473,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.CheckpointDue m -> checkpoints.intervalOver();
       case ServerMessage.CheckpointDone m -> checkpoints.done(m);
       case ServerMessage.FaultReport m -> setup.faults().reported(m);
-      case ServerMessage.FaultOccurred m ->
-          monitor.fault(setup.log().clock().getAsDouble(), m.event());
+      case ServerMessage.FaultOccurred m -> monitor.fault(log.clock().getAsDouble(), m.event());
       case ServerMessage.FreezeServer m -> setup.faults().freeze(m.seconds());
       case ServerMessage.CrashServer m -> setup.faults().crash();
       case ServerMessage.MailboxFailed m -> throw m.cause();
@@ -548,7 +553,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private void reviewLines() {
     ExchangeTimes times = !ending.hasBegun() ? model.exchangeTimes() : ExchangeTimes.NONE;
-    lines.review(setup.log().clock().getAsDouble(), times);
+    lines.review(log.clock().getAsDouble(), times);
   }
 
   private long tokensThatEnd() {

@@ -5,43 +5,18 @@ import org.estafette.actor.control.PauseController;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.training.monitor.RunControl.Reply;
-import org.estafette.training.monitor.RunMonitor;
 
 /** Carries out an operator's commands. Used by the actor's thread. */
-final class RunCommands {
-  private final RunActor.Setup setup;
-  private final LiveConfig config;
-  private final ModelSource model;
-  private final WorkerRegistry workers;
-  private final PauseController pauses;
-  private final ValidationScheduler validations;
-  private final CheckpointScheduler checkpoints;
-  private final ScriptLoops loops;
-  private final RunEnding ending;
-  private final RunMonitor monitor;
-
-  RunCommands(
-      RunActor.Setup setup,
-      LiveConfig config,
-      ModelSource model,
-      WorkerRegistry workers,
-      PauseController pauses,
-      ValidationScheduler validations,
-      CheckpointScheduler checkpoints,
-      ScriptLoops loops,
-      RunEnding ending) {
-    this.setup = setup;
-    this.config = config;
-    this.model = model;
-    this.workers = workers;
-    this.pauses = pauses;
-    this.validations = validations;
-    this.checkpoints = checkpoints;
-    this.loops = loops;
-    this.ending = ending;
-    this.monitor = setup.log().monitor();
-  }
-
+record RunCommands(
+    RunActor.Setup setup,
+    LiveConfig config,
+    ModelSource model,
+    WorkerRegistry workers,
+    PauseController pauses,
+    ValidationScheduler validations,
+    CheckpointScheduler checkpoints,
+    ScriptLoops loops,
+    RunEnding ending) {
   void on(ServerMessage.Command command) {
     RunEnd end = ending.reason();
     if (end != null) {
@@ -67,7 +42,7 @@ final class RunCommands {
   private void checkpoint(ServerMessage.CheckpointNow m) {
     if (!model.absence().isEmpty()) {
       m.reply().complete(new Reply.Conflict(model.absence()));
-    } else if (monitor.now().version() == 0) {
+    } else if (setup.log().monitor().now().version() == 0) {
       m.reply().complete(new Reply.Conflict("nothing to save yet: the model has not been updated"));
     } else if (pauses.paused() && !model.atRest()) {
       m.reply()
@@ -93,7 +68,7 @@ final class RunCommands {
     if (changed.tokens()) {
       loops.limit();
       setup.budget().endedByScripts(false);
-      monitor.budget(tokens);
+      setup.log().monitor().budget(tokens);
       model.budget(tokens);
     }
   }

@@ -41,7 +41,10 @@ final class ScriptEndings {
 
   private final ActorContext<ServerMessage> context;
   private final WorkersSection configured;
+
+  /** Whether the workers are scripts, which report their loops and exits. */
   private final boolean followsLoops;
+
   private final WorkerRegistry workers;
   private final WaitingWorkers waiting;
   private final ModelSource model;
@@ -76,35 +79,30 @@ final class ScriptEndings {
   private boolean sentLast;
 
   /**
-   * @param followsLoops whether the workers are scripts, which report their loops and exits
-   * @param ownScripts whether the run starts scripts itself
    * @param excuse takes a worker out of the rounds
    * @param warn shows a warning
    */
   ScriptEndings(
       ActorContext<ServerMessage> context,
-      WorkersSection configured,
-      boolean followsLoops,
-      boolean ownScripts,
-      ModelHandover handover,
+      RunActor.Setup setup,
       WorkerRegistry workers,
       ModelSource model,
       ValidationScheduler validations,
       ScriptLoops loops,
       Consumer<RegisteredWorker> excuse,
       Consumer<String> warn) {
-    this.failures = new ScriptFailures(ownScripts);
+    this.failures = new ScriptFailures(setup.parts().engine().runsPrograms());
     this.warn = warn;
     this.loops = loops;
     this.context = context;
-    this.configured = configured;
-    this.followsLoops = followsLoops;
+    this.configured = setup.config().workers();
+    this.followsLoops = setup.budget().measuresTokens();
     this.workers = workers;
     this.waiting = workers.waiting();
     this.model = model;
     this.validations = validations;
     this.excuse = excuse;
-    this.handover = handover;
+    this.handover = new ModelHandover(context, setup, model);
   }
 
   void on(ServerMessage.OfScripts message) {

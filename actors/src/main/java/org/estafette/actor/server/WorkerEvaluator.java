@@ -27,7 +27,6 @@ import org.estafette.training.monitor.Validation;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.record.summary.Trend;
 import org.estafette.training.run.RunParts;
-import org.estafette.training.run.StateCheckpoints;
 import org.estafette.training.validation.LowestLoss;
 import org.estafette.training.validation.ModelAt;
 import org.jspecify.annotations.Nullable;
@@ -82,17 +81,15 @@ final class WorkerEvaluator implements ModelEvaluator {
   private double lineFreeAt = Double.NEGATIVE_INFINITY;
 
   WorkerEvaluator(
+      RunActor.Setup setup,
       WorkerRequests requests,
       WorkerRegistry workers,
-      StateCheckpoints checkpoints,
-      RunParts parts,
       SlowLines slowLines,
-      DoubleSupplier clock,
       Executor io) {
     this.slowLines = slowLines;
-    this.clock = clock;
-    this.parts = parts;
-    this.lowest = new LowestLoss(checkpoints, Trend.Start.SCRIPT);
+    this.clock = setup.log().clock();
+    this.parts = setup.parts();
+    this.lowest = new LowestLoss(setup.checkpoints(), Trend.Start.SCRIPT);
     this.io = io;
     this.requests = requests;
     this.workers = workers;

@@ -10,14 +10,9 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.ServerMessage.Evaluated;
-import org.estafette.algorithm.GlobalModel;
-import org.estafette.algorithm.Header;
-import org.estafette.algorithm.Outcome;
-import org.estafette.algorithm.PeerId;
 import org.estafette.memory.Lease;
 import org.estafette.training.monitor.WorkerMachines;
 import org.estafette.training.record.NumberFormats;
-import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +24,7 @@ final class WorkerRequests implements AutoCloseable {
   private static final int TIMEOUTS = 10;
 
   private final ActorContext<ServerMessage> context;
-  private final long run;
-  private final long generation;
-  private final TensorPort port;
+  private final RunActor.Setup setup;
   private final Duration timeout;
   private @Nullable Request request;
   private long lastId;
@@ -43,17 +36,10 @@ final class WorkerRequests implements AutoCloseable {
       Consumer<@Nullable Evaluated> then,
       Cancellable timeout) {}
 
-  WorkerRequests(
-      ActorContext<ServerMessage> context,
-      long run,
-      long generation,
-      TensorPort port,
-      Duration workerTimeout) {
+  WorkerRequests(ActorContext<ServerMessage> context, RunActor.Setup setup) {
     this.context = context;
-    this.run = run;
-    this.generation = generation;
-    this.port = port;
-    this.timeout = workerTimeout.multipliedBy(TIMEOUTS);
+    this.setup = setup;
+    this.timeout = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
   }
 
   /**
@@ -75,12 +61,8 @@ final class WorkerRequests implements AutoCloseable {
   /** Asks by sending a model; takes over the lease. */
   void send(RegisteredWorker worker, long id, Lease parameters, ModelPurpose purpose) {
     ActorRef<ServerMessage> self = context.getSelf();
-    Header header = new Header(run, PeerId.SERVER, 0, id, generation, id, 0);
-    port.send(
-        worker.endpoint(),
-        TensorPort.evaluatorOf(worker.id()),
-        new GlobalModel(header, parameters, purpose.code(), new Outcome.Welcome(), null),
-        why -> self.tell(failed(worker, id, "not sent: " + why)));
+    setup.sendModel(
+        worker, id, parameters, purpose, why -> self.tell(failed(worker, id, "not sent: " + why)));
   }
 
   private static Evaluated failed(RegisteredWorker worker, long id, String why) {

@@ -10,28 +10,15 @@ import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.UnpushedSteps;
 
 /** Passes what workers report of their steps and machines on to the run's monitor. */
-final class WorkerTelemetry {
-  private final RunActor.Setup setup;
-  private final WorkerRegistry workers;
-  private final MemberMonitor nodes;
-  private final Optional<WorkerAnswers> answers;
-  private final RunMonitor monitor;
-
-  WorkerTelemetry(
-      RunActor.Setup setup,
-      WorkerRegistry workers,
-      MemberMonitor nodes,
-      Optional<WorkerAnswers> answers) {
-    this.setup = setup;
-    this.workers = workers;
-    this.nodes = nodes;
-    this.answers = answers;
-    this.monitor = setup.log().monitor();
-  }
-
+record WorkerTelemetry(
+    RunActor.Setup setup,
+    WorkerRegistry workers,
+    MemberMonitor nodes,
+    Optional<WorkerAnswers> answers) {
   void on(ServerMessage.Telemetry m) {
     RegisteredWorker worker = workers.find(PeerId.worker(m.slot()));
     if (worker != null && worker.incarnation() == m.incarnation()) {
+      RunMonitor monitor = setup.log().monitor();
       String node = nodes.node(worker);
       monitor.trained(worker.id(), node, m.learningRate(), m.gradientNorm());
       double at = setup.log().clock().getAsDouble();

@@ -69,7 +69,6 @@ final class PeerExchange implements WorkerExchange {
   private @Nullable Lease resumed;
   private WorkerMessage.@Nullable Assign assignment;
   private @Nullable CoordinatedPeer peer;
-
   private @Nullable PeerHistory history;
 
   PeerExchange(
@@ -469,11 +468,8 @@ final class PeerExchange implements WorkerExchange {
 
   /** Sends the participant's messages to its neighbours, and its decisions to the run actor. */
   private final class ToNeighbours extends ForwardingEffects {
-    private final Effects local;
-
     ToNeighbours(Effects local) {
       super(local);
-      this.local = local;
     }
 
     @Override

@@ -94,7 +94,6 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final Deque<WorkerMessage> deferred = new ArrayDeque<>();
 
   private long pause;
-
   private boolean leaving;
 
   /** Whether the run has finished, and only the code after the script's loop is left. */

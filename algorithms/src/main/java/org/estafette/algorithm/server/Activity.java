@@ -25,7 +25,7 @@ sealed interface Activity {
   record Unanswered(@Nullable TrainOrder overlapped) implements Activity {}
 
   /**
-   * The worker holds the steps of its {@link Round}.
+   * The worker holds the steps of its current round.
    *
    * @param race null unless another worker trains the same steps of the budget
    */

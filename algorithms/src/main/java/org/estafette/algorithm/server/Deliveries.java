@@ -9,18 +9,9 @@ import org.estafette.algorithm.train.TrainOrder;
  * Predicts from measured speeds and links when each worker would deliver further steps, so that the
  * last steps of a run can be divided for all workers to finish together.
  */
-final class Deliveries {
+record Deliveries(KnownWorkers workers, StepBudget budget) {
   /** Keeps rounding errors from breaking a tie. */
   private static final double TIE = 1e-6;
-
-  private final KnownWorkers workers;
-
-  private final StepBudget budget;
-
-  Deliveries(KnownWorkers workers, StepBudget budget) {
-    this.budget = budget;
-    this.workers = workers;
-  }
 
   /** When the push of the worker's round should arrive; NaN if its speed is unknown. */
   static double due(KnownWorker worker) {

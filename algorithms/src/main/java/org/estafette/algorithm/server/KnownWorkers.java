@@ -29,9 +29,7 @@ final class KnownWorkers {
   private final Map<KnownWorker, Coverage> coverages = new IdentityHashMap<>();
 
   private final BitSet ofCoordinator = new BitSet();
-
   private int partial;
-
   final ActiveWorkers active = new ActiveWorkers(bySlot);
   final Members members;
   final Roster roster;

@@ -70,7 +70,6 @@ public final class LocalSgdWorker implements ServerWorker {
   private long divergedRound;
 
   private double pushedAt;
-
   private double headStart;
 
   /**

@@ -45,7 +45,6 @@ final class Lockstep extends Pacing {
   private final Map<KnownWorker, Outcome> outcomes = new HashMap<>();
 
   private Set<KnownWorker> selected = Set.of();
-
   private Set<KnownWorker> pushed = new HashSet<>();
 
   /** The workers that pushed in the previous exchange. Only they can take part in later phases. */
@@ -58,7 +57,6 @@ final class Lockstep extends Pacing {
   private boolean running;
   private boolean awaitingQuorum = true;
   private boolean startHeld;
-
   private boolean limitsWait;
 
   Lockstep(ParameterServer server, RoundTerms terms, @Nullable PhasedOuter phased) {

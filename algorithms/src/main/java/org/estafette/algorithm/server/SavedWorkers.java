@@ -20,13 +20,7 @@ import org.estafette.memory.CoverageBytes;
 import org.jspecify.annotations.Nullable;
 
 /** Translates between a server's workers and the flat records in which they are stored. */
-final class SavedWorkers {
-  private final KnownWorkers workers;
-
-  SavedWorkers(KnownWorkers workers) {
-    this.workers = workers;
-  }
-
+record SavedWorkers(KnownWorkers workers) {
   /** The records from which another server can take over. */
   List<WorkerRecord> records() {
     return workers.all().stream()

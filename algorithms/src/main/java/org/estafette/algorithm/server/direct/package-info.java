@@ -1,7 +1,7 @@
 /**
  * The direct exchange, in which a server's workers sum their pushes among themselves, by a
  * reduce-scatter and an all-gather. The workers that take part are its members. Each push is cut
- * into slices, and each slice has an owner that sums it. Without it, the server's link would carry
+ * into slices, and each slice has an owner that sums it. Otherwise the server's link would carry
  * every push and every answer. Here each link carries less than two compressed models each way,
  * however many workers there are, and an update takes two hops and is rounded twice, as through a
  * server. The server still checks and weighs every push, assigns the work, and holds the model.

@@ -59,7 +59,6 @@ final class DirectRoute implements Route {
   private @Nullable SentModel model;
 
   private int wanted;
-
   private double latest;
 
   DirectRoute(DirectRounds rounds, Server server, Receivers receivers, AnswerEncoder encoder) {

@@ -56,7 +56,6 @@ public final class EncodingServer extends ForwardingServer {
   private final AnswerEncoder answers;
   private final Route route;
   private boolean toldOfLongRounds;
-
   private double latest;
 
   /**

@@ -56,9 +56,7 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
   private final PushEncoder encoder;
   private final double stepAhead;
   private final Room room;
-
   private final LastAnswer received = new LastAnswer();
-
   private final @Nullable InitialParameters initial;
 
   /** The pull whose answer will measure the link's bandwidth; null if there is none. */
@@ -71,7 +69,6 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
   private @Nullable PushPart part;
 
   private boolean lastPush;
-
   private @Nullable Assignment assigned;
 
   /**

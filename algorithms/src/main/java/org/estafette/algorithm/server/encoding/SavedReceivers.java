@@ -17,18 +17,10 @@ import org.estafette.memory.Lease;
  * Saves each worker's last parameters with a simulation, so that a resumed server encodes the same
  * differences. The rest of a {@link Receiver} is in the name of its vector.
  */
-final class SavedReceivers {
+record SavedReceivers(Receivers receivers, Function<Encoding, Optional<PushEncoder>> encoders) {
   private static final String KNOWN = "known-";
   private static final String HAS_INITIAL = "@initial";
   private static final String TURN = "turn-";
-
-  private final Receivers receivers;
-  private final Function<Encoding, Optional<PushEncoder>> encoders;
-
-  SavedReceivers(Receivers receivers, Function<Encoding, Optional<PushEncoder>> encoders) {
-    this.receivers = receivers;
-    this.encoders = encoders;
-  }
 
   ServerState addTo(ServerState state) {
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>(state.vectors());
