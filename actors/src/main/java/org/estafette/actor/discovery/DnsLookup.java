@@ -33,9 +33,6 @@ final class DnsLookup implements AddressSource {
     this.node = node;
   }
 
-  /**
-   * @throws ConfigException if the text has another form
-   */
   static DnsLookup of(String text, Config node) {
     Matcher m = FORM.matcher(text);
     int port = m.matches() && m.group(2) != null ? Integer.parseInt(m.group(2)) : 0;
@@ -90,15 +87,11 @@ final class DnsLookup implements AddressSource {
       discovery = new AkkaDiscovery(node);
     }
     TreeSet<HostPort> all = new TreeSet<>();
-    try {
-      for (ServiceDiscovery.ResolvedTarget target :
-          discovery.lookUp(Lookup.create(of).withPortName(service).withProtocol(protocol))) {
-        target
-            .getPort()
-            .ifPresent(p -> all.add(new HostPort(target.host().replaceFirst("\\.$", ""), (int) p)));
-      }
-    } catch (LookupException e) {
-      return List.of();
+    for (ServiceDiscovery.ResolvedTarget target :
+        discovery.lookUp(Lookup.create(of).withPortName(service).withProtocol(protocol))) {
+      target
+          .getPort()
+          .ifPresent(p -> all.add(new HostPort(target.host().replaceFirst("\\.$", ""), (int) p)));
     }
     return List.copyOf(all);
   }

@@ -10,14 +10,9 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.ServerMessage.Evaluated;
-import org.estafette.algorithm.GlobalModel;
-import org.estafette.algorithm.Header;
-import org.estafette.algorithm.Outcome;
-import org.estafette.algorithm.PeerId;
 import org.estafette.memory.Lease;
 import org.estafette.training.monitor.WorkerMachines;
 import org.estafette.training.record.NumberFormats;
-import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +24,7 @@ final class WorkerRequests implements AutoCloseable {
   private static final int TIMEOUTS = 10;
 
   private final ActorContext<ServerMessage> context;
-  private final long run;
-  private final long generation;
-  private final TensorPort port;
+  private final RunActor.Setup setup;
   private final Duration timeout;
   private @Nullable Request request;
   private long lastId;
@@ -43,23 +36,16 @@ final class WorkerRequests implements AutoCloseable {
       Consumer<@Nullable Evaluated> then,
       Cancellable timeout) {}
 
-  WorkerRequests(
-      ActorContext<ServerMessage> context,
-      long run,
-      long generation,
-      TensorPort port,
-      Duration workerTimeout) {
+  WorkerRequests(ActorContext<ServerMessage> context, RunActor.Setup setup) {
     this.context = context;
-    this.run = run;
-    this.generation = generation;
-    this.port = port;
-    this.timeout = workerTimeout.multipliedBy(TIMEOUTS);
+    this.setup = setup;
+    this.timeout = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
   }
 
   /**
    * Begins to wait for an answer, and returns the id with which to ask for it.
    *
-   * @param extra time besides the usual
+   * @param extra is added to the usual timeout
    * @param then receives the answer, or null if the worker has left
    */
   long await(RegisteredWorker worker, Duration extra, Consumer<@Nullable Evaluated> then) {
@@ -75,24 +61,19 @@ final class WorkerRequests implements AutoCloseable {
   /** Asks by sending a model; takes over the lease. */
   void send(RegisteredWorker worker, long id, Lease parameters, ModelPurpose purpose) {
     ActorRef<ServerMessage> self = context.getSelf();
-    Header header = new Header(run, PeerId.SERVER, 0, id, generation, id, 0);
-    port.send(
-        worker.endpoint(),
-        TensorPort.evaluatorOf(worker.id()),
-        new GlobalModel(header, parameters, purpose.code(), new Outcome.Welcome(), null),
-        why -> self.tell(failed(worker, id, "not sent: " + why)));
+    setup.sendModel(
+        worker, id, parameters, purpose, why -> self.tell(failed(worker, id, "not sent: " + why)));
   }
 
   private static Evaluated failed(RegisteredWorker worker, long id, String why) {
     return Evaluated.failed(worker.id().slot(), worker.incarnation(), id, why);
   }
 
-  /** The id of the newest request. */
   long lastId() {
     return lastId;
   }
 
-  /** Whose answer is due, after "waiting for"; empty if nobody's. */
+  /** Whose answer is due, to follow "waiting for"; empty if none is. */
   String awaited(WorkerMachines machines) {
     Request r = request;
     return r == null
@@ -103,7 +84,6 @@ final class WorkerRequests implements AutoCloseable {
             + " for each answer";
   }
 
-  /** A worker has answered. */
   void on(Evaluated m) {
     Request r = request;
     if (r != null && m.id() == r.id() && isFrom(r.asked(), m)) {
@@ -113,8 +93,8 @@ final class WorkerRequests implements AutoCloseable {
   }
 
   /**
-   * A script may have registered again meanwhile. A scorer may still answer the server before a
-   * failover, whose requests had the same ids.
+   * Only a scorer's incarnation must match: it may be answering a former server, which used the
+   * same ids. A script may have registered anew since it was asked.
    */
   private static boolean isFrom(RegisteredWorker worker, Evaluated m) {
     return m.slot() == worker.id().slot()
@@ -129,7 +109,6 @@ final class WorkerRequests implements AutoCloseable {
     }
   }
 
-  /** Forgets the pending request. */
   @Override
   public void close() {
     if (request != null) {
