@@ -28,11 +28,7 @@ record CheckFolder(Path path) {
     return path.resolve(name + ".log");
   }
 
-  /**
-   * Runs a process to its end.
-   *
-   * @throws IOException with the cause, unless its status is 0
-   */
+  /** Runs a process to its end, and throws with the cause unless its status is 0. */
   void run(String name, List<String> command) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output(name).toFile());
@@ -60,7 +56,7 @@ record CheckFolder(Path path) {
     }
   }
 
-  /** What Windows still holds stays: that says nothing about the check. */
+  /** Files that Windows still holds are left, as they say nothing about the check. */
   void delete() throws IOException {
     Platform.current().files().deleteTreeUnlessInUse(path);
   }

@@ -31,9 +31,6 @@ record JoinDiagnostics(
     String host, int port, int workers, RouteRequest.Mode mode, JoinCheck.Listener listener) {
   private static final int PROBE_MILLIS = 3000;
 
-  /**
-   * @param request the settings of this node
-   */
   void diagnose(JoinTarget target, Request request) {
     Settings settings =
         request

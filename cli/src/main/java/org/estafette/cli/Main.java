@@ -221,7 +221,6 @@ public final class Main {
     }
   }
 
-  /** What {@code --version} prints. */
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

@@ -20,16 +20,11 @@ import org.estafette.kernel.KernelWarmUp;
 import org.estafette.kernel.VectorModule;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs the self-test's {@link ModelTrial} in a JVM of its own.
- *
- * @param model a name on the Hub, or a folder
- * @param options further ones of {@code train}
- */
+/** Runs the self-test's {@link ModelTrial} in its own JVM, with these options of {@code train}. */
 record ModelProcess(Path model, List<String> options) {
   private static final String NAME = "training";
 
-  /** So many that a run would choose its usual step. */
+  /** The text has enough lines for a run to choose its usual step. */
   private static final int LINES = 40_000;
 
   /** The folders of an absolute path. Their names may have one space, as those of users do. */

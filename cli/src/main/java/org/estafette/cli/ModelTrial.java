@@ -50,9 +50,7 @@ final class ModelTrial {
     this.rows = rows;
   }
 
-  /**
-   * @param arguments of {@code train}
-   */
+  /** Takes the arguments of {@code train}. */
   void run(List<String> arguments) throws IOException {
     try (PeakMemory peak = new PeakMemory();
         RunParts parts = DryRun.open(arguments, this::note)) {

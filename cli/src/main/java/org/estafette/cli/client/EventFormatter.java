@@ -15,9 +15,7 @@ public final class EventFormatter implements Consumer<String> {
   private final Consumer<String> out;
   private String name = "";
 
-  /**
-   * @param json whether to print the JSON unchanged
-   */
+  /** With {@code json}, it passes on the events' JSON unchanged. */
   public EventFormatter(boolean json, Consumer<String> out) {
     this.json = json;
     this.out = out;

@@ -30,9 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ManagementClient implements AutoCloseable {
   private static final String RUN = "/estafette/run";
 
-  /**
-   * The server answers commands within a minute, possibly only to say that they are still running.
-   */
+  /** The server answers a command within a minute, if only to say that it is still running. */
   private static final Duration TIMEOUT = Duration.ofSeconds(75);
 
   /** The server sends a heartbeat every ten seconds. */
@@ -43,14 +41,11 @@ public final class ManagementClient implements AutoCloseable {
   private final HttpClient http;
   private boolean identified;
 
-  /** A client of {@code target}. */
   public ManagementClient(ManagementTarget target) {
     this(target, IDLE_TIMEOUT);
   }
 
-  /**
-   * @param idleTimeout after which an event stream is considered dead
-   */
+  /** An event stream that is silent for {@code idleTimeout} counts as dead. */
   ManagementClient(ManagementTarget target, Duration idleTimeout) {
     this.target = target;
     this.idleTimeout = idleTimeout;
@@ -95,11 +90,7 @@ public final class ManagementClient implements AutoCloseable {
             .build());
   }
 
-  /**
-   * Parses an answer.
-   *
-   * @throws UnreachableException if it is not the answer of an Estafette node
-   */
+  /** Parses an answer, and throws an {@link UnreachableException} unless it is a node's. */
   public <T> T read(String answer, Class<T> type) {
     try {
       T value = Json.LINES.readValue(answer, type);

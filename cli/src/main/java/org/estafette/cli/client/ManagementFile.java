@@ -34,16 +34,10 @@ public record ManagementFile(
     @Nullable String passwordFile) {
   private static final String NAME = "management.json";
 
-  /** The path of the file in a run's folder. */
   public static Path in(Path folder) {
     return folder.resolve(NAME);
   }
 
-  /**
-   * Writes the file into a run's folder.
-   *
-   * @throws IOException if that fails
-   */
   public void write(Path folder) throws IOException {
     RunFolder.replace(in(folder), Json.LINES.writeValueAsString(this) + "\n");
   }

@@ -23,7 +23,6 @@ public final class StatusFormatter {
 
   private StatusFormatter() {}
 
-  /** The lines of text. */
   public static List<String> of(RunStatus s) {
     List<String> lines = new ArrayList<>();
     String state = s.progress().stalled() ? "stalled" : s.state().json();

@@ -29,7 +29,6 @@ public final class WorkersFormatter {
 
   private WorkersFormatter() {}
 
-  /** The lines of text. */
   public static List<String> of(List<WorkerStatus> workers) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(new ArrayList<>(HEAD));

@@ -35,9 +35,7 @@ public final class Election {
     FAILED
   }
 
-  /**
-   * @param reason why the holder of that generation has ended; empty if it has not said so
-   */
+  /** {@code reason} is why the holder of that generation has ended; empty if it has not said so. */
   public record Sight(State state, long generation, String reason) {}
 
   private final Path checkpoints;
@@ -51,11 +49,7 @@ public final class Election {
   private long reached = -1;
   private BooleanSupplier portClosed = () -> false;
 
-  /**
-   * Watches the run with this folder of checkpoints.
-   *
-   * @param dead the silence of a dead coordinator
-   */
+  /** Watches a folder of checkpoints. A coordinator that is silent for {@code dead} has died. */
   public Election(Path checkpoints, Duration dead, LongSupplier nanoTime) {
     this.dead = dead;
     this.checkpoints = checkpoints;

@@ -28,9 +28,7 @@ import org.estafette.training.text.Json;
  * @param own the keys that the task has set for itself, which its successor must not inherit
  */
 public record JobLine(Map<String, String> trained, List<String> own) {
-  /**
-   * @param options those that are no settings, by name
-   */
+  /** {@code options} are those that have no configuration key, by name. */
   public static JobLine of(Settings settings, Map<String, String> options) {
     Map<String, String> trained = new TreeMap<>(options);
     settings
@@ -44,7 +42,6 @@ public record JobLine(Map<String, String> trained, List<String> own) {
         trained, settings.all().filter(TaskSettings::isOwn).map(Setting::key).toList());
   }
 
-  /** Where a run has it. */
   public static Path file(RunFolder folder) {
     return folder.path().resolve("job.json");
   }
@@ -71,9 +68,7 @@ public record JobLine(Map<String, String> trained, List<String> own) {
     SecretFiles.replace(file(folder), Json.line(this) + "\n");
   }
 
-  /**
-   * In what this line differs from that of a run; empty if in nothing, or if the run has not begun.
-   */
+  /** How this command line differs from the run's; empty if it does not, or no run has begun. */
   public String difference(RunFolder folder) throws IOException {
     SharedFolder.refresh(folder.path());
     if (!Files.exists(folder.config())) {

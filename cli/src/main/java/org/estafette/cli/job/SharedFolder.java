@@ -25,9 +25,7 @@ public final class SharedFolder {
 
   private SharedFolder() {}
 
-  /**
-   * @throws ConfigException if the folder is on a file system that is known to promise less
-   */
+  /** Refuses a folder on a file system that is known not to give these guarantees. */
   public static void check(Path folder) throws IOException {
     check(folder.toRealPath().toString(), Platform.current().machine().mounts());
   }

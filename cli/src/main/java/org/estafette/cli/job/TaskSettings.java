@@ -43,9 +43,7 @@ public final class TaskSettings {
 
   private TaskSettings() {}
 
-  /**
-   * @throws ConfigException if the run gives certain machines a part that no other can take
-   */
+  /** Refuses a run that gives certain machines a part that no other can take over. */
   public static void refuseFixedParts(Settings run) {
     Stream.of(
             Stream.of("gateway.machines", "cluster.join"),

@@ -11,7 +11,6 @@ import picocli.CommandLine.Parameters;
 public final class ControlCommands {
   private ControlCommands() {}
 
-  /** {@code estafette pause}. */
   @Command(
       name = "pause",
       description = "Pauses a running cluster: workers keep their state and take no steps.",
@@ -24,7 +23,6 @@ public final class ControlCommands {
     }
   }
 
-  /** {@code estafette resume}. */
   @Command(
       name = "resume",
       description = "Resumes a paused cluster. For a run that has ended, see `train --resume`.",
@@ -37,7 +35,6 @@ public final class ControlCommands {
     }
   }
 
-  /** {@code estafette stop}. */
   @Command(
       name = "stop",
       description = "Checkpoints and ends a running cluster, like Ctrl+C in its terminal.",
@@ -50,7 +47,6 @@ public final class ControlCommands {
     }
   }
 
-  /** {@code estafette checkpoint now}. */
   @Command(
       name = "now",
       description = "Asks a running cluster to write a checkpoint, and waits until it is on disk.",
@@ -63,7 +59,6 @@ public final class ControlCommands {
     }
   }
 
-  /** {@code estafette change}. */
   @Command(
       name = "change",
       description = "Changes configuration keys of a running cluster, atomically.",
@@ -82,7 +77,6 @@ public final class ControlCommands {
     }
   }
 
-  /** {@code estafette release}: ends a worker's quarantine. */
   @Command(
       name = "release",
       description = {

@@ -33,7 +33,6 @@ public final class HistoryCommand implements Callable<Integer> {
     return ExitStatus.USAGE.code();
   }
 
-  /** {@code history check}: checks a history against Estafette's guarantees. */
   @Command(
       name = "check",
       description = {

@@ -49,7 +49,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class CheckpointCommand {
 
-  /** {@code checkpoint list}: the checkpoints of a run, with the last and the best marked. */
   @Command(
       name = "list",
       description = "Lists the checkpoints of a run, and marks the last and the best.",
@@ -110,7 +109,6 @@ public final class CheckpointCommand {
     return found;
   }
 
-  /** {@code checkpoint verify}: checks every byte against the manifest. */
   @Command(
       name = "verify",
       description =
@@ -140,7 +138,6 @@ public final class CheckpointCommand {
     }
   }
 
-  /** {@code checkpoint show}: shows the contents of a checkpoint. */
   @Command(
       name = "show",
       description = "Shows the contents of a checkpoint.",

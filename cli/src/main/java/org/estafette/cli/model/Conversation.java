@@ -47,7 +47,6 @@ final class Conversation {
     this.kept = messages.size();
   }
 
-  /** Answers one message. */
   void send(String message, Answer answer) {
     messages.add(new ChatMessage("user", message));
     int[] prompt = prompt();
@@ -66,11 +65,7 @@ final class Conversation {
     return tokenizer.encode(tokenizer.chat(messages).orElseThrow());
   }
 
-  /**
-   * Answers every line until there are no more.
-   *
-   * @param typed whether somebody types the lines
-   */
+  /** Answers every line of the input. {@code typed} is whether a person types them. */
   void run(BufferedReader in, PrintStream out, boolean typed, Answer answer) throws IOException {
     if (typed) {
       String end =

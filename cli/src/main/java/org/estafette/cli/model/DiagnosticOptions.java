@@ -47,12 +47,7 @@ final class DiagnosticOptions {
 
   private final Map<String, Diagnostic> chosen = new LinkedHashMap<>();
 
-  /**
-   * Finds the diagnostics.
-   *
-   * @return whether there are any
-   * @throws ConfigException if the options do not fit together
-   */
+  /** Finds the diagnostics, checks their options, and returns whether there are any. */
   boolean choose() {
     for (String name : names) {
       try {
@@ -117,9 +112,7 @@ final class DiagnosticOptions {
         .collect(Collectors.joining(System.lineSeparator()));
   }
 
-  /**
-   * @param other null if no second checkpoint was read
-   */
+  /** {@code other} is null if no second checkpoint was read. */
   static String json(Map<String, Finding> findings, Path checkpoint, @Nullable Path other) {
     ObjectNode root =
         JsonNodeFactory.instance.objectNode().put("checkpoint", checkpoint.toString());

@@ -58,9 +58,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * Measures a checkpoint's loss on validation data, and its accuracy if the model is a classifier.
- */
+/** Measures a checkpoint's loss on validation data, and a classifier's accuracy. */
 @Command(
     name = "evaluate",
     description =

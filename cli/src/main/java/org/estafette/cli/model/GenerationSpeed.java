@@ -12,16 +12,13 @@ final class GenerationSpeed {
   private long last;
   private int tokens;
 
-  /**
-   * @param prompt the tokens that the model reads first
-   */
+  /** {@code prompt} is the number of tokens that the model reads first. */
   GenerationSpeed(int prompt, LongSupplier nanos) {
     this.nanos = nanos;
     this.prompt = prompt;
     this.began = nanos.getAsLong();
   }
 
-  /** A token was chosen. */
   void onToken() {
     last = nanos.getAsLong();
     if (tokens++ == 0) {

@@ -54,11 +54,7 @@ final class InferenceOptions {
         .withOption("--device", "device", device);
   }
 
-  /**
-   * Where to compute without a run.
-   *
-   * @param precision null for the device's fastest
-   */
+  /** Where to compute without a run. A null precision stands for the device's fastest. */
   Processors processors(@Nullable ComputePrecision precision) {
     return new Processors(
         device == null ? "auto" : device, precision, 0, 0, Processors.Engine.named(engine), 1);

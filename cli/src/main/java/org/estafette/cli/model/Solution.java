@@ -32,9 +32,7 @@ record Solution(
     Layout layout,
     Map<String, Object> architecture,
     int data) {
-  /**
-   * @throws ConfigException if the checkpoint is not one model
-   */
+  /** Throws a {@link ConfigException} if the checkpoint is not one model. */
   static Solution of(StoredCheckpoint checkpoint, RunParts parts) throws IOException {
     checkpoint.requireOneModel();
     Map<String, Object> architecture = new TreeMap<>(parts.model().spec().transformersConfig());
@@ -66,11 +64,7 @@ record Solution(
     };
   }
 
-  /**
-   * The parameters of both.
-   *
-   * @throws ConfigException if they belong to different models
-   */
+  /** The parameters of both solutions, which must belong to the same model. */
   List<Float32Vector> and(Solution other) {
     if (!layout.equals(other.layout)) {
       throw differs(other, "its tensors are", other.layout, layout);

@@ -28,10 +28,8 @@ record JoinFile(Path path) {
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
   /**
-   * Waits until the file has an invitation or addresses.
-   *
-   * @param patience null for no limit
-   * @return what the file still lacks after that time
+   * Waits for an invitation or addresses, and returns what the file still lacks after {@code
+   * patience}, which is null for no limit.
    */
   Optional<String> await(@Nullable Duration patience, Consumer<Notice> screen)
       throws InterruptedException {

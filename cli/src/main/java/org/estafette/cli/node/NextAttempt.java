@@ -18,7 +18,7 @@ final class NextAttempt {
   private static final int MAX_CRASHES = 3;
   private static final Duration STABLE = Duration.ofMinutes(10);
 
-  /** So many nodes that give up at once, though the run answers, show a cause on this machine. */
+  /** This many nodes that give up at once, though the run answers, point to a local cause. */
   private static final int MAX_QUICK_LOSSES = 5;
 
   private static final Duration QUICK = Duration.ofSeconds(20);
@@ -28,20 +28,14 @@ final class NextAttempt {
 
   private static final long LONGEST_PAUSE_SECONDS = 300;
 
-  /**
-   * @param pause before it joins the same run again; null for never
-   * @param notice for the screen
-   */
+  /** {@code pause} is the wait before joining the same run again; null for never. */
   record Decision(@Nullable Duration pause, Notice notice) {}
 
   private int losses;
   private int crashes;
   private long pauseSeconds;
 
-  /**
-   * @param status with which the node has ended
-   * @param took how long it lived
-   */
+  /** Decides after a node has lived for {@code took} and has ended with that status. */
   Decision after(int status, Duration took) {
     if (took.compareTo(QUICK) > 0) {
       losses = 0;

@@ -323,9 +323,7 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
     return target;
   }
 
-  /**
-   * @param line null if the machine is paired already
-   */
+  /** {@code line} is the pairing invitation; null if the machine is paired already. */
   private int asPaired(@Nullable Invitation line) throws IOException, InterruptedException {
     Optional<String> unsuitable =
         standby != null ? Optional.of("--standby") : first(OptionProvider.OfNode::notWhenPaired);

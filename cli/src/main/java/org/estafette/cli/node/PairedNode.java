@@ -80,7 +80,7 @@ final class PairedNode {
     }
   }
 
-  /** The file may have been edited. */
+  /** Checks the limits, because the file may have been edited. */
   private void check(Map<String, String> limits) throws IOException {
     try {
       if (!LIMITS.containsAll(limits.keySet())) {
@@ -112,11 +112,7 @@ final class PairedNode {
     return ServiceUnit.of(concat(concat(List.of("node"), options), program));
   }
 
-  /**
-   * Waits for runs until a signal arrives.
-   *
-   * @param key for its nodes; null if the options have one
-   */
+  /** Waits for runs until a signal arrives. {@code key} is null if the options have one. */
   int await(@Nullable String key, Path log) throws IOException, InterruptedException {
     Path jar = Path.of(System.getProperty("java.class.path").split(File.pathSeparator, 2)[0]);
     long installed = jar.toFile().lastModified();
@@ -149,7 +145,7 @@ final class PairedNode {
     return ExitStatus.INTERRUPTED.code();
   }
 
-  /** One for each machine, because several may share a home. */
+  /** The lock is named after the machine, because several may share a home folder. */
   private @Nullable Flock tryLock() throws IOException {
     Path lock = file.resolveSibling(UserCache.key(List.of(LocalFacts.hostName())) + ".lock");
     Files.write(lock, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);

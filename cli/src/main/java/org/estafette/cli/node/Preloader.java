@@ -11,9 +11,7 @@ import org.slf4j.LoggerFactory;
 final class Preloader implements AutoCloseable {
   private final Thread thread;
 
-  /**
-   * @param computes whether the node will train in this JVM
-   */
+  /** {@code computes} is whether the node will train in this JVM. */
   Preloader(boolean computes) {
     // Here, because SLF4J complains about loggers that are made while another thread starts it.
     Logger log = LoggerFactory.getLogger(Preloader.class);

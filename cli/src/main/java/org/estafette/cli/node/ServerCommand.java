@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * A process that runs the server or stands by to take it over; started by {@code train --standby}.
- */
+/** Runs the server or stands by to take it over; started by {@code train --standby}. */
 @Command(
     name = "host",
     hidden = true,
@@ -43,11 +41,11 @@ public final class ServerCommand implements Callable<Integer> {
   @Option(names = "--parent")
   @Nullable Long parent;
 
-  /** That of the launcher, which may have found the GPU too small. */
+  /** The launcher's device: it may have found the GPU too small. */
   @Option(names = "--device")
   @Nullable String device;
 
-  /** Likewise. */
+  /** The launcher's engine. */
   @Option(names = "--engine")
   @Nullable String engine;
 

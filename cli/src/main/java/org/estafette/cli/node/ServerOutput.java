@@ -37,9 +37,7 @@ public final class ServerOutput {
   private final boolean json;
   private @Nullable ManagementFile published;
 
-  /**
-   * @param repeated as for {@link SummaryPrinter#rollback}
-   */
+  /** {@code repeated} is as for {@link SummaryPrinter#rollback}. */
   public ServerOutput(
       RunFolder folder,
       RunConfig config,
@@ -55,11 +53,7 @@ public final class ServerOutput {
     this.json = json;
   }
 
-  /**
-   * Writes the file with which {@code estafette status} and similar commands find the run.
-   *
-   * @param url of its management; null if it has none
-   */
+  /** Writes the file by which {@code estafette status} finds the run, unless the URL is null. */
   public void publish(@Nullable String url, RunView view) throws IOException {
     if (url == null) {
       return;

@@ -160,9 +160,7 @@ record ServerProcess(
     }
   }
 
-  /**
-   * @param notices about the run's configuration and data; only its first server shows them
-   */
+  /** Only the run's first server shows the {@code notices} about its configuration and data. */
   private RunResult serve(
       Node node,
       RunFolder folder,

@@ -73,9 +73,7 @@ public final class WaitingNode {
     }
   }
 
-  /**
-   * @param file has the pairing. It is read again and again, so that its owner can change it.
-   */
+  /** The file with the pairing is read again and again, so that its owner can change it. */
   WaitingNode(Path file, Nodes nodes, Consumer<Notice> screen) {
     this.file = file;
     Machine machine = Platform.current().machine();
@@ -102,11 +100,7 @@ public final class WaitingNode {
     Security.setProperty("networkaddress.cache.ttl", "5");
   }
 
-  /**
-   * Waits and takes part until {@link #leave} is called.
-   *
-   * @throws JoinException if this machine has been removed
-   */
+  /** Takes part in runs until {@link #leave}. Throws {@link JoinException} once unpaired. */
   void run() throws IOException, InterruptedException {
     Last last = Last.NONE;
     NextAttempt attempts = new NextAttempt();

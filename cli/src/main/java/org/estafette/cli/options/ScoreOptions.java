@@ -80,9 +80,7 @@ public final class ScoreOptions {
     return settings(EvaluationSection.BY_REWARDS.equals(score) ? null : score, tokens);
   }
 
-  /**
-   * The keys that {@code --score} and {@code --answer-tokens} stand for, as far as they are given.
-   */
+  /** The keys of {@code --score} and {@code --answer-tokens}, as far as those are given. */
   public static Settings settings(@Nullable String score, @Nullable Integer tokens) {
 
     if (tokens != null) {
@@ -110,9 +108,7 @@ public final class ScoreOptions {
     }
   }
 
-  /**
-   * @param ofLoss an option that was given, and that only the loss has; empty for none
-   */
+  /** {@code ofLoss} is a given option that applies only to the loss; empty if there is none. */
   public void validate(String ofLoss) {
     if (score == null) {
       if (file != null || tokens != null) {

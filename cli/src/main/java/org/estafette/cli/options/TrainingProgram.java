@@ -55,12 +55,7 @@ public final class TrainingProgram {
         : Settings.NONE;
   }
 
-  /**
-   * The processes of this node.
-   *
-   * @param folder for their output
-   * @param prefix of the files there
-   */
+  /** This node's processes, which print to files with that prefix in that folder. */
   public Processes processes(Path folder, String prefix, ProcessShare share) {
     Path home = Path.of(System.getProperty("estafette.home", "."));
     return new Processes(command, home, folder, prefix, share);

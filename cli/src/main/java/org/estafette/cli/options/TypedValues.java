@@ -21,11 +21,7 @@ public final class TypedValues {
     return parse("--set", pairs);
   }
 
-  /**
-   * Parses {@code key=value} pairs.
-   *
-   * @param what the option that precedes them, for messages
-   */
+  /** Parses {@code key=value} pairs. Messages name {@code what} as the option before them. */
   public static Map<String, String> parse(String what, List<String> pairs) {
     Map<String, String> settings = new LinkedHashMap<>();
     for (String pair : pairs) {

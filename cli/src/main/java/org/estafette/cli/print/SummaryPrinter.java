@@ -222,11 +222,7 @@ public final class SummaryPrinter {
     }
   }
 
-  /**
-   * The arguments of that command, for a shell.
-   *
-   * @param repeated as {@code TrainCommand.repeated}
-   */
+  /** The arguments of the resume command, for a shell, with the options that must be repeated. */
   public static String resumeArguments(RunFolder folder, List<String> repeated) {
     return forShell(
         Stream.concat(

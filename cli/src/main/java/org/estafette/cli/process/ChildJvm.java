@@ -50,12 +50,7 @@ public final class ChildJvm {
 
   private ChildJvm() {}
 
-  /**
-   * The command, up to the arguments for Estafette itself.
-   *
-   * @param log the child's log file
-   * @param flags additional JVM options
-   */
+  /** The command up to Estafette's own arguments, with a log file and further JVM flags. */
   public static List<String> command(Path log, List<String> flags) {
     return command(log, flags, MAIN);
   }

@@ -11,11 +11,7 @@ public final class ExitCause {
 
   private ExitCause() {}
 
-  /**
-   * The cause, as lines for the screen.
-   *
-   * @param offset where the process began to write to its output file
-   */
+  /** The cause as lines for the screen. The process's output begins at {@code offset}. */
   public static List<String> of(int status, Path output, long offset) {
     List<String> printed = OutputTail.read(output, offset);
     int from = printed.size();

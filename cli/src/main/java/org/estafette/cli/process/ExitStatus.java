@@ -2,7 +2,6 @@ package org.estafette.cli.process;
 
 /** Exit statuses of the process; docs/exit-statuses.md says what to do for each. */
 public enum ExitStatus {
-  /** Success. */
   OK(0),
   /** An unexpected error in Estafette or in a user's class. */
   UNEXPECTED(1),
@@ -33,7 +32,6 @@ public enum ExitStatus {
     this.code = code;
   }
 
-  /** The status that the process returns. */
   public int code() {
     return code;
   }

@@ -33,11 +33,7 @@ public final class Supervisor {
   private boolean closed;
   private volatile boolean ending;
 
-  /**
-   * The end of a child.
-   *
-   * @param downtime as given to {@link #kill}; null if it was not killed that way
-   */
+  /** The end of a child. {@code downtime} is what {@link #kill} was given, or else null. */
   public record Exit(
       String name, long pid, int status, Duration uptime, @Nullable Double downtime) {
     /** A process that ran for a minute had started properly, so its end begins a new count. */
@@ -75,11 +71,7 @@ public final class Supervisor {
     return backoffSeconds == 0 ? "now" : "in " + backoffSeconds + " s";
   }
 
-  /**
-   * Starts a child, unless the run is ending.
-   *
-   * @param policy called when the child has ended, but not after {@link #close}
-   */
+  /** Starts a child unless the run is ending. {@code policy} gets its exit until {@link #close}. */
   public synchronized void start(String name, ProcessBuilder command, Consumer<Exit> policy)
       throws IOException {
     if (ending) {
@@ -156,11 +148,7 @@ public final class Supervisor {
     return ending;
   }
 
-  /**
-   * Asks all children to end, and starts no more.
-   *
-   * @return those that were running
-   */
+  /** Asks all children to end, starts no more, and returns those that were running. */
   public synchronized List<Process> stop() {
     ending = true;
     List<Process> left = List.copyOf(running.values());

@@ -8,7 +8,6 @@ public enum Detail {
   /** Also the methods, and how the updates have fared. */
   VERBOSE;
 
-  /** The detail for the option {@code --verbose}. */
   public static Detail of(boolean verbose) {
     return verbose ? VERBOSE : USUAL;
   }

@@ -46,7 +46,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   /** The workers whose latest push was refused for its content. */
   private final Set<PeerId> refused = new HashSet<>();
 
-  /** The workers of which it has said that the run does not use them. */
+  /** The workers that it has already reported as unused by the run. */
   private final Set<PeerId> unused = new HashSet<>();
 
   private final LongWait step;
@@ -69,9 +69,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
 
   private String printedHosting = "";
 
-  /**
-   * @param line null for plain lines
-   */
+  /** Prints plain lines if {@code line} is null. */
   NodeDisplay(
       PrintStream out, @Nullable LiveLine line, boolean colour, Detail detail, LongSupplier nanos) {
     this.out = out;
@@ -113,7 +111,6 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
     }
   }
 
-  /** Prints a notice as a message. */
   public void show(Notice notice) {
     message(notice.indented());
   }

@@ -72,11 +72,7 @@ final class NodeTotals {
     return steps;
   }
 
-  /**
-   * The line for a terminal.
-   *
-   * @param waiting what the node waits for; empty if it trains
-   */
+  /** The line for a terminal. {@code waiting} is what the node waits for; empty if it trains. */
   String terminal(String waiting, int columns, boolean colour) {
     List<Piece> pieces = new ArrayList<>();
     if (steps > 0) {

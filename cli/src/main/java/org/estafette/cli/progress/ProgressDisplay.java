@@ -26,7 +26,6 @@ public interface ProgressDisplay extends AutoCloseable {
   /** Prints a separate line, for example about a checkpoint that failed. */
   void message(String line);
 
-  /** Prints a notice as a message. */
   default void show(Notice notice) {
     message(notice.indented());
   }
@@ -84,11 +83,7 @@ public interface ProgressDisplay extends AutoCloseable {
         out, detail, targetTokens, columns, nanos, new ProgressLine.Style(unicode, colour));
   }
 
-  /**
-   * Plain lines: one every few seconds, and one for each validation.
-   *
-   * @param nanos a clock
-   */
+  /** Plain lines: one every few seconds, and one for each validation. */
   static ProgressDisplay plain(
       PrintStream out, Detail detail, long targetTokens, LongSupplier nanos) {
     return new PlainProgress(out, detail, targetTokens, nanos);

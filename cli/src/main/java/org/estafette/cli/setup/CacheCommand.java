@@ -54,7 +54,6 @@ public final class CacheCommand implements Callable<Integer> {
     }
   }
 
-  /** {@code cache clean}: removes entries. */
   @Command(
       name = "clean",
       description =

@@ -25,9 +25,7 @@ import org.estafette.training.config.ConfigReader;
  */
 record CacheListing(
     String folder, long bytes, long boundBytes, List<Entry> entries, List<Outside> notBounded) {
-  /**
-   * @param lastUsed in ISO 8601
-   */
+  /** {@code lastUsed} is in ISO 8601. */
   record Entry(
       String id,
       String kind,

@@ -53,11 +53,7 @@ final class TopologyAnalysis {
         graph.size() > MAX_SPECTRUM_NODES || request.isOnePeer() ? null : Spectrum.of(mixing);
   }
 
-  /**
-   * Analyses a graph.
-   *
-   * @throws IllegalArgumentException if there is no such graph
-   */
+  /** Analyses a graph, or throws an {@link IllegalArgumentException} if there is no such graph. */
   static TopologyReport of(GraphRequest request) {
     return new TopologyAnalysis(request).report();
   }

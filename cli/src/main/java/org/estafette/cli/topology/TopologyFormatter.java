@@ -18,7 +18,6 @@ final class TopologyFormatter {
 
   private TopologyFormatter() {}
 
-  /** The lines of text. */
   static List<String> of(TopologyReport report) {
     TopologyFormatter text = new TopologyFormatter();
     text.shape(report);

@@ -35,18 +35,18 @@ final class ExpectedTime {
   /** For the cluster's start, the JVM's warm-up and the last checkpoint. */
   private static final double START_SECONDS = 10;
 
-  /** Multiply-adds and steps that take less than a minute on any machine. */
+  /** A run below both this many multiply-adds and {@link #FEW_STEPS} takes less than a minute. */
   private static final double TRIFLE = 2e10;
 
   private static final long FEW_STEPS = 1000;
 
-  /** Cheaper steps give a measured figure about as soon as a trial would. */
+  /** Below this many multiply-adds, real steps give a figure about as soon as a trial would. */
   private static final double SLOW_STEP = 1e10;
 
   /** The same with rewards, where a trial tells less, since it has to guess the answers. */
   private static final double SLOW_STEP_OF_ANSWERS = 1e12;
 
-  /** Minutes on a CPU, beside which the seconds of a trial are not felt. */
+  /** This many multiply-adds take minutes on a CPU, so a trial's seconds do not matter. */
   private static final double LONG_RUN = 5e12;
 
   private static final double DRY_RUN_SECONDS = 15;
@@ -163,7 +163,7 @@ final class ExpectedTime {
         (int) Math.ceil(length));
   }
 
-  /** Those of the run, and as many as take as long as its validations. */
+  /** The run's tokens, plus as many as take the time of its validations. */
   private double tokens() {
     long trained = parts.config().tokens();
     ValidationWork work = Validator.workOf(parts);
@@ -182,7 +182,7 @@ final class ExpectedTime {
     try (var _ = ComputeThreads.use(threads)) {
       speed = engine.tokensPerSecond(model) * model.cost().multiplyAdds(0);
     } catch (RuntimeException e) {
-      // The run may work all the same, and says best what is wrong if it does not.
+      // The run may work all the same. If it does not, its own error explains more.
       LOG.warn("the benchmark failed", e);
       return Estimate.unknown("the benchmark failed: " + e.getMessage());
     }

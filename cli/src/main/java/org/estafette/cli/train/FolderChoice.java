@@ -81,9 +81,7 @@ public final class FolderChoice {
     options.conf = null;
   }
 
-  /**
-   * Opens the run that the options describe: a new one, or an existing one with {@code --resume}.
-   */
+  /** Opens a new run as the options describe it, or an existing one with {@code --resume}. */
   static OpenedRun open(TrainingOptions options) throws IOException {
     takeNamedRun(options);
     return start(options, options.request()).open();
@@ -122,11 +120,7 @@ public final class FolderChoice {
     }
   }
 
-  /**
-   * Refuses to resume a run that a process of this machine or a job is still training.
-   *
-   * @throws ConfigException if there is one
-   */
+  /** Refuses to resume a run that a process of this machine or a job is still training. */
   static void checkInactive(RunFolder folder) throws InterruptedException {
     // A copy of the folder names the same process, but gets no heartbeats. Nor does a frozen run.
     if ((ManagementFile.isRunning(folder.path()) || Files.exists(JobLine.file(folder)))

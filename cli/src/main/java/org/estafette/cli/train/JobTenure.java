@@ -67,10 +67,7 @@ final class JobTenure extends Tenure implements AutoCloseable {
     private static final long serialVersionUID = 1;
   }
 
-  /**
-   * @param defaults see {@link TaskSettings#defaults}
-   * @param formerEnd why the last coordinator has ended, which holds unless this one starts
-   */
+  /** {@code formerEnd} says why the last coordinator ended, and holds until this one starts. */
   JobTenure(
       TrainingOptions options,
       ServerGenerations.Claim claim,

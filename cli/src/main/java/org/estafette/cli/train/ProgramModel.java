@@ -26,8 +26,7 @@ final class ProgramModel {
   }
 
   /**
-   * Prepares a run without a local program. If other nodes run one, {@code model.init} defines the
-   * model.
+   * Prepares a run without a local program. If nodes run one, {@code model.init} is the model.
    *
    * @throws ConfigException if local workers would need a program
    */

@@ -39,9 +39,7 @@ final class RunBranch {
     return checkpoint.toRealPath().resolve("../..").normalize();
   }
 
-  /**
-   * @throws ConfigException if {@code out} is null, or holds something else
-   */
+  /** Throws a {@link ConfigException} unless {@code out} is a new or an empty folder. */
   static void copy(Path checkpoint, @Nullable Path out) throws IOException {
     if (out == null || !FolderChoice.isNewOrEmpty(out)) {
       throw new ConfigException(

@@ -38,10 +38,7 @@ final class ServerChildren implements AutoCloseable {
   private final AtomicInteger started = new AtomicInteger();
   private int consecutive;
 
-  /**
-   * @param options for the command of each process
-   * @param dead called with the cluster role of a process that has died
-   */
+  /** Each process gets the {@code options}; {@code dead} gets the cluster role of one that dies. */
   ServerChildren(
       RunFolder folder, List<String> options, Consumer<Notice> notices, Consumer<String> dead) {
     this.folder = folder;
@@ -162,7 +159,6 @@ final class ServerChildren implements AutoCloseable {
     }
   }
 
-  /** The exit status of the run. */
   CompletableFuture<Integer> result() {
     return result;
   }

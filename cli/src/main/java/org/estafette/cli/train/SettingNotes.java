@@ -52,9 +52,7 @@ final class SettingNotes {
     return notes;
   }
 
-  /**
-   * The answer to {@code --explain}: a paragraph for each key, with what else acts on its value.
-   */
+  /** The answer to {@code --explain}: a paragraph for each key, with what else affects it. */
   static String explain(RunConfig config, List<String> names) {
     List<String> paragraphs = new ArrayList<>();
     for (String name : names) {

@@ -76,8 +76,8 @@ final class SweepLoop {
   }
 
   /**
-   * An experiment's settings were checked, so such a trial has lacked something, such as the class
-   * path. A real run that failed counts, since trying until it succeeds would flatter it.
+   * An experiment's settings were checked, so a refused trial only lacked something, such as the
+   * class path. A real run that failed counts, since retrying until it succeeds would flatter it.
    */
   private boolean deservesAnotherTry(Trial trial) {
     return plan.experiment() != null
@@ -85,12 +85,7 @@ final class SweepLoop {
             || (trial.state() == Trial.State.FAILED && !plan.real()));
   }
 
-  /**
-   * Goes on until the budget is used up or a signal arrives.
-   *
-   * @param json whether to print the results as JSON, too
-   * @return the exit status
-   */
+  /** Runs trials until the budget is used up or a signal arrives, and returns the exit status. */
   int run(boolean json) throws IOException, InterruptedException {
     InterruptHandler.onFirst(runner::stop);
     printer.header(trials.size());

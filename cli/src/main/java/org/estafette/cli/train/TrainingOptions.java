@@ -289,9 +289,7 @@ public final class TrainingOptions {
         .withOption("--faults", "faults.enabled", faults == null ? null : true);
   }
 
-  /**
-   * Adds {@code --model} and {@code --base} to a request, and refuses options that do not suit it.
-   */
+  /** Adds {@code --model} and {@code --base} to a request, and refuses unsuitable options. */
   public Request withModel(Request request) throws IOException {
     PretrainedModel pretrained = model == null ? null : openModel(request);
     Request all =

@@ -95,11 +95,7 @@ final class TrialRunner {
     return stop.getCount() == 0;
   }
 
-  /**
-   * Runs a trial; empty if it was stopped. Several threads may do so at once.
-   *
-   * @param cores that the trial may use
-   */
+  /** Runs a trial on that many cores; empty if it was stopped. Thread-safe. */
   Optional<Trial> run(int number, int cores) throws IOException, InterruptedException, Obstacle {
     Map<String, String> values = plan.design().values(number);
     List<String> command = command(plan.real() ? "train" : "simulate");

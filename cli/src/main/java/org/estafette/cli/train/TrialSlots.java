@@ -12,9 +12,7 @@ final class TrialSlots {
   /** How many the processors allow; 0 until a trial has shown what it needs. */
   private int most;
 
-  /**
-   * @param memory the bytes that are available before the first trial
-   */
+  /** {@code memory} is the bytes that are available before the first trial. */
   TrialSlots(int cores, long memory) {
     this.cores = cores;
     this.memory = memory;

@@ -70,10 +70,7 @@ final class WorkerChildren implements AutoCloseable {
     this.notices = notices;
   }
 
-  /**
-   * Calls {@code action} when the last process has exited successfully on its own: a user's program
-   * may run out of data.
-   */
+  /** Calls {@code action} when the last process exits normally, as a script out of data does. */
   void onLastFinished(Runnable action) {
     lastFinished = action;
   }
@@ -83,9 +80,7 @@ final class WorkerChildren implements AutoCloseable {
     noneAble = action;
   }
 
-  /**
-   * @param local the hosts that take the place of the run's workers; null if there are none
-   */
+  /** Starts the run's workers, or the hosts that take their place if {@code local} is not null. */
   void start(@Nullable LocalHosts local) throws IOException {
     Extensions.all(RunExtension.class).forEach(extension -> extension.checkLocal(config));
     hosts = local;
@@ -120,9 +115,7 @@ final class WorkerChildren implements AutoCloseable {
     return logs.resolve(key(index) + ".out");
   }
 
-  /**
-   * @param offset where this process began to write to its output file
-   */
+  /** {@code offset} is where the process began to write to its output file. */
   private void ended(Supervisor.Exit exit, int index, long offset, int failures) {
     if (supervisor.ending()) {
       return;

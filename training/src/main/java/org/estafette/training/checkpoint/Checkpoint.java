@@ -51,12 +51,7 @@ public final class Checkpoint {
     this.attributes = new LinkedHashMap<>(b.attributes);
   }
 
-  /**
-   * Starts a checkpoint.
-   *
-   * @param run the run's id
-   * @param version number of updates that the global model has had
-   */
+  /** Starts a checkpoint of a run's global model after {@code version} updates. */
   public static Builder builder(String run, long version) {
     return new Builder(run, version);
   }
@@ -126,7 +121,6 @@ public final class Checkpoint {
         + files.values().stream().mapToLong(file -> file.length).sum();
   }
 
-  /** Collects the contents. */
   public static final class Builder {
     private final String run;
     private final long version;
@@ -217,11 +211,7 @@ public final class Checkpoint {
       return this;
     }
 
-    /**
-     * Returns the checkpoint.
-     *
-     * @throws IllegalStateException if it has no model
-     */
+    /** Throws an {@link IllegalStateException} if the checkpoint has no model. */
     public Checkpoint build() {
       if (model == null && composite == null) {
         throw new IllegalStateException("a checkpoint needs a model: call model(...) first");

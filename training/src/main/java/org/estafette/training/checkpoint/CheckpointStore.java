@@ -81,13 +81,7 @@ public final class CheckpointStore {
   /** Whether a checkpoint is there only because it was spared. */
   private boolean sparing;
 
-  /**
-   * Opens a store and creates its folder if necessary.
-   *
-   * @param folder of the checkpoints
-   * @param keep number of intact checkpoints to keep; older ones are deleted after a new one is
-   *     written
-   */
+  /** Opens or creates a store, which keeps the newest {@code keep} intact checkpoints. */
   public CheckpointStore(Path folder, int keep) throws IOException {
     this(folder, keep, null, UserCache::get);
   }
@@ -117,7 +111,6 @@ public final class CheckpointStore {
     this.guard = guard;
   }
 
-  /** The folder that holds all checkpoints. */
   public Path folder() {
     return folder;
   }
@@ -198,7 +191,6 @@ public final class CheckpointStore {
    * @param corrupt reports on newer, corrupt ones, newest first
    */
   public record Search(@Nullable StoredCheckpoint checkpoint, List<Verification> corrupt) {
-    /** Copies the list. */
     public Search {
       corrupt = List.copyOf(corrupt);
     }
@@ -258,11 +250,7 @@ public final class CheckpointStore {
         Files.isDirectory(replaced) && verify(replaced).ok() ? open(replaced) : null, corrupt);
   }
 
-  /**
-   * Opens one checkpoint.
-   *
-   * @throws CheckpointException if it is corrupt; the message says where
-   */
+  /** Opens a checkpoint, or throws a {@link CheckpointException} that says where it is corrupt. */
   public static StoredCheckpoint open(Path location) throws IOException {
     Verification verification = verify(location);
     if (!verification.ok()) {
@@ -494,9 +482,7 @@ public final class CheckpointStore {
     }
   }
 
-  /**
-   * Renames and keeps a checkpoint whose version a newer server has reached with different updates.
-   */
+  /** Renames and keeps a checkpoint whose version a newer server has reached by other updates. */
   public synchronized void setAside(StoredCheckpoint superseded) throws IOException {
     verified.remove(superseded.folder());
     setAside(superseded.folder(), "superseded-");

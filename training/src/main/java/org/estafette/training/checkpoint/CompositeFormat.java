@@ -10,11 +10,7 @@ import org.estafette.training.config.setting.ConfigException;
  * files of its own. An extension offers it as a service.
  */
 public interface CompositeFormat {
-  /**
-   * That of a checkpoint which {@linkplain StoredCheckpoint#isComposite is composite}.
-   *
-   * @throws ConfigException if no extension knows it
-   */
+  /** The format of a composite checkpoint; a {@link ConfigException} if no extension knows it. */
   static CompositeFormat of(StoredCheckpoint checkpoint) {
     return Extensions.all(CompositeFormat.class).stream()
         .filter(format -> format.reads(checkpoint))

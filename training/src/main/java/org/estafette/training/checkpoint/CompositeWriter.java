@@ -19,7 +19,6 @@ public interface CompositeWriter {
      */
     void vector(String file, Layout layout, FlatVector values) throws IOException;
 
-    /** Writes a JSON file. */
     void json(String file, Object value) throws IOException;
   }
 

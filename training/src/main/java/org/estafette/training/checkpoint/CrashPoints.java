@@ -11,7 +11,6 @@ import java.nio.file.Path;
 interface CrashPoints {
   CrashPoints NONE = (step, path) -> {};
 
-  /** The kind of change. */
   enum Step {
     MAKE_FOLDER,
     OPEN,

@@ -19,9 +19,7 @@ public final class GgufExport {
   private final DurableFiles disk = new DurableFiles(CrashPoints.NONE);
   private final Path target;
 
-  /**
-   * @throws CheckpointException if the file already exists
-   */
+  /** Throws a {@link CheckpointException} if the file already exists. */
   public GgufExport(Path target) throws CheckpointException {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new CheckpointException(

@@ -30,12 +30,7 @@ public final class HeartbeatFile {
   private long last;
   private long changed;
 
-  /**
-   * Starts watching the file.
-   *
-   * @param checkpoints folder of the run's checkpoints
-   * @param nanoTime a clock, such as {@link System#nanoTime}
-   */
+  /** Starts watching the file in a run's folder of checkpoints. */
   public HeartbeatFile(Path checkpoints, LongSupplier nanoTime) {
     this.file = file(checkpoints);
     this.nanoTime = nanoTime;

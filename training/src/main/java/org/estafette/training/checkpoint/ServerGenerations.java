@@ -44,13 +44,7 @@ public final class ServerGenerations {
 
   private ServerGenerations() {}
 
-  /**
-   * A server's claim to a generation.
-   *
-   * @param folder of the claims
-   * @param generation of the server
-   * @param holder the server, for messages
-   */
+  /** A server's claim to a generation, in the folder of claims. Messages name the holder. */
   public record Claim(Path folder, long generation, String holder) {
     /** Tells standby nodes on other machines that the server is alive. */
     public void alive() throws IOException {
@@ -230,10 +224,7 @@ public final class ServerGenerations {
     return number(checkpoints, newestIn(checkpoints), RUN);
   }
 
-  /**
-   * Process id of the server with the highest generation, on whichever machine it runs; empty if
-   * there is none.
-   */
+  /** The process id, on any machine, of the server with the highest generation, if there is one. */
   public static OptionalLong process(Path checkpoints) throws IOException {
     return number(checkpoints, newestIn(checkpoints), PROCESS);
   }
@@ -256,10 +247,7 @@ public final class ServerGenerations {
     return OptionalLong.empty();
   }
 
-  /**
-   * Address, {@code host:port}, of the node that has claimed the highest generation; empty if there
-   * is none.
-   */
+  /** The {@code host:port} of the node that has claimed the highest generation, if there is one. */
   public static Optional<String> node(Path checkpoints) throws IOException {
     long newest = newestIn(checkpoints);
     return newest == 0

@@ -23,12 +23,10 @@ public final class StoredCheckpoint {
     this.manifest = manifest;
   }
 
-  /** The checkpoint's folder. */
   public Path folder() {
     return folder;
   }
 
-  /** The run's id. */
   public String run() {
     return manifest.run();
   }
@@ -79,22 +77,14 @@ public final class StoredCheckpoint {
     return WeightFiles.open(folder);
   }
 
-  /**
-   * Fills a vector of the training state.
-   *
-   * @throws CheckpointException if there is no such vector with that layout
-   */
+  /** Fills a vector of the training state; a {@link CheckpointException} if none matches. */
   public void readVector(String name, Layout layout, FlatVector vector) throws IOException {
     try (SafetensorsFile file = SafetensorsFile.open(folder.resolve(Checkpoint.STATE))) {
       file.readInto(layout, vector, Checkpoint.stateNames(name));
     }
   }
 
-  /**
-   * The contents of a file.
-   *
-   * @throws CheckpointException if the checkpoint has no file with that name
-   */
+  /** The contents of a file; a {@link CheckpointException} if the checkpoint lacks it. */
   public byte[] file(String name) throws IOException {
     if (!files().contains(name)) {
       throw new CheckpointException(

@@ -25,7 +25,6 @@ public record Verification(
     int tensors,
     long bytes,
     List<Problem> problems) {
-  /** Copies the list. */
   public Verification {
     problems = List.copyOf(problems);
   }

@@ -28,11 +28,7 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
   /** 5 GB, the limit in Python's transformers. */
   static final long DEFAULT_MAX_FILE_BYTES = 5_000_000_000L;
 
-  /**
-   * Writes all tensors.
-   *
-   * @param singleName file name to use if one file is enough
-   */
+  /** Writes all tensors, into the file {@code singleName} if one file is enough. */
   void write(
       String singleName,
       Layout layout,
@@ -44,11 +40,7 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
         singleName, layout, (to, t) -> to.add(t, vector, names.apply(t.name()), dtype), names, out);
   }
 
-  /**
-   * The same for tensors that are read one at a time.
-   *
-   * @param copied those that are written as they are stored
-   */
+  /** The same for tensors that are read one at a time. The {@code copied} ones stay as stored. */
   void write(
       String singleName,
       Layout layout,

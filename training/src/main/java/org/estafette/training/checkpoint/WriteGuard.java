@@ -9,7 +9,6 @@ import java.nio.file.Path;
  */
 @FunctionalInterface
 public interface WriteGuard {
-  /** Allows everything. */
   WriteGuard NONE = (step, path) -> {};
 
   /**
@@ -22,9 +21,7 @@ public interface WriteGuard {
    */
   void before(String step, Path path) throws IOException;
 
-  /**
-   * Checks the server's generation before a checkpoint is started and again before it is published.
-   */
+  /** Checks the server's generation before a checkpoint is started, and before it is published. */
   static WriteGuard of(ServerGenerations.Claim claim) {
     return (step, path) -> {
       if (step.equals("make-folder") || step.equals("rename")) {

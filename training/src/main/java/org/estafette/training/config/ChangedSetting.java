@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.rule.Tuning;
-import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
@@ -25,12 +24,7 @@ import org.estafette.training.config.setting.Source;
 public record ChangedSetting(String key, String value, String defaultValue, boolean chosen) {
   private static final String ROOT = "estafette";
 
-  /**
-   * The changed settings of a run, by key.
-   *
-   * @param hocon its effective configuration
-   * @throws ConfigException if it is not HOCON
-   */
+  /** The settings of a run's effective HOCON that differ from the defaults, by key. */
   public static List<ChangedSetting> of(String hocon) {
     Config now = HoconFile.parse(hocon, "the configuration");
     Config defaults = Reference.allDefaults(now);

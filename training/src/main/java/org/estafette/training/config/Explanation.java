@@ -23,11 +23,7 @@ import org.estafette.training.config.setting.Source;
 public final class Explanation {
   private Explanation() {}
 
-  /**
-   * Refuses a name that is neither a key nor a section.
-   *
-   * @param option with which the user has asked, for the message
-   */
+  /** Refuses a name that is neither a key nor a section. The message names the {@code option}. */
   public static void check(String option, String name) {
     String key = ConfigReader.shortName(name);
     if (!key.matches("[\\w-]+(\\.[\\w-]+)*")) {

@@ -34,11 +34,7 @@ public record Request(
     return new Request(given, null, null, Set.of(), Known.NOTHING, Settings.NONE);
   }
 
-  /**
-   * A new run.
-   *
-   * @param file HOCON with an {@code estafette} section; null for none
-   */
+  /** A new run with a file, which is HOCON with an {@code estafette} section, or null. */
   public static Request of(@Nullable Path file, Settings given) {
     return file == null ? of(given) : of(given).withFile(ConfigReader.file(file));
   }
@@ -85,7 +81,6 @@ public record Request(
     return new Request(given, file, run, presets, known, found);
   }
 
-  /** With other settings in place of {@link #given}. */
   public Request withGiven(Settings other) {
     return new Request(other, file, begun, presets, known, found);
   }
@@ -133,11 +128,7 @@ public record Request(
     return of(Settings.NONE).withBegun(Objects.requireNonNull(begun)).resolve();
   }
 
-  /**
-   * Applies the rules.
-   *
-   * @throws ConfigException if a key is unknown or a value is out of range
-   */
+  /** Applies the rules. An unknown key or a value out of range is a {@link ConfigException}. */
   public RunConfig resolve() {
     return Resolver.resolve(this);
   }

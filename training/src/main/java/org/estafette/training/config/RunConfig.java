@@ -49,7 +49,6 @@ import org.estafette.training.config.section.SimulationSection;
 import org.estafette.training.config.section.StalenessSection;
 import org.estafette.training.config.section.TopologySection;
 import org.estafette.training.config.section.WorkersSection;
-import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 
@@ -90,11 +89,7 @@ public record RunConfig(
     List<Record> ofExtensions,
     Settings settings,
     List<String> notes) {
-  /**
-   * Reads a configuration that has a value for every key.
-   *
-   * @throws ConfigException if a value is not allowed
-   */
+  /** Reads and checks a configuration that has a value for every key. */
   static RunConfig read(Settings all, List<String> notes) {
     SectionReader v = DeclaredKeys.reader(all.tree());
     v.get(RunKeys.RECIPE); // Only rules use these two keys, so nothing else checks them.
@@ -163,11 +158,7 @@ public record RunConfig(
     return settings.tree();
   }
 
-  /**
-   * Replaces some values after the rules have been applied, and chooses nothing anew.
-   *
-   * @throws ConfigException if a value is out of range
-   */
+  /** Replaces and checks some values after the rules were applied, and chooses nothing anew. */
   public RunConfig with(Settings changes) {
     return changes.isEmpty() ? this : Resolver.amend(this, changes);
   }

@@ -49,10 +49,7 @@ public final class ConfiguredLoss {
   /** The initial parameters that the loss has asked for. */
   private final List<Float32Vector> references = new CopyOnWriteArrayList<>();
 
-  /**
-   * @param initial reads the parameters that the run began with
-   * @throws ConfigException if the loss cannot be made
-   */
+  /** {@code initial} reads the parameters that the run began with, for a loss that needs them. */
   public ConfiguredLoss(
       RunPlan plan, Dataset dataset, Supplier<Float32Vector> initial, Consumer<Notice> notices) {
     RunConfig config = plan.config();

@@ -56,9 +56,7 @@ public class JavaEngine implements Engine {
   private final JavaModels models;
   private final boolean acceptsSmallerBatches;
 
-  /**
-   * @throws ConfigException if the model cannot be trained as configured
-   */
+  /** Throws a {@link ConfigException} if the model cannot be trained as configured. */
   public JavaEngine(Setup setup) {
     this.setup = setup;
     this.config = setup.plan().config();
@@ -73,11 +71,7 @@ public class JavaEngine implements Engine {
     feed.checkTransform(models::inspect);
   }
 
-  /**
-   * Checks that the model can learn from the configured gradients.
-   *
-   * @throws ConfigException if it cannot
-   */
+  /** Refuses a model that cannot learn from the configured source of gradients. */
   public static void checkGradients(RunConfig config, Supplier<Model> models) {
     MethodChoice gradient = config.inner().gradient();
     if (!MethodKind.GRADIENT.provider(gradient).forwardOnly()) {
@@ -133,9 +127,7 @@ public class JavaEngine implements Engine {
     return trainer;
   }
 
-  /**
-   * @throws ConfigException if a worker of this run cannot train only these parameters
-   */
+  /** Refuses a coverage if a worker of this run cannot train only those parameters. */
   protected final void checkCoverage(Coverage coverage) {
     if (coverage.isAll()) {
       return;

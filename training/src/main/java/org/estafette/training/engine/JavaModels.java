@@ -121,10 +121,7 @@ public final class JavaModels implements AutoCloseable {
         : limits(context, recompute.get());
   }
 
-  /**
-   * Padding needs no activations, but a model or a loss of the user's may rely on the whole
-   * context.
-   */
+  /** Padding needs no activations, but a user's model or loss may rely on the whole context. */
   private TextLimits limitsOfTraining() {
     int context = setup.size().context();
     boolean ours = setup.model().form().isPresent() && loss.keepsExamples();

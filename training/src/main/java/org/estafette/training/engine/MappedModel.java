@@ -38,12 +38,7 @@ public final class MappedModel implements AutoCloseable {
   private final Consumer<Notice> notices;
   private final @Nullable StoredAdapter adapter;
 
-  /**
-   * Maps the weights, and converts them if need be.
-   *
-   * @param format empty for that of the files
-   * @param notices receives lines for the user
-   */
+  /** Maps the weights, and converts them to the format, if one is given. */
   public MappedModel(ModelFolder folder, Optional<WeightFormat> format, Consumer<Notice> notices)
       throws IOException {
     this.form = folder.form();
@@ -63,9 +58,7 @@ public final class MappedModel implements AutoCloseable {
     return create(device, architecture, 0);
   }
 
-  /**
-   * @param limit {@code compute.memory}; 0 for what is available
-   */
+  /** {@code limit} is {@code compute.memory} in bytes; 0 for what is available. */
   LoraModel create(Device device, LanguageModel architecture, long limit) {
     FrozenBase base = fits(device, architecture, limit) ? weights.on(device) : streamed(device);
     return adapter == null

@@ -31,15 +31,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Updates meet at a server: as they arrive, or in synchronous rounds. */
 public non-sealed class CentralExchange extends Exchange {
-  /** How long the first synchronous round waits for all workers. */
+  /** How long the first synchronous round waits for all workers to join. */
   protected static final double QUORUM_SECONDS = 30;
 
-  /** With fewer parameters, the messages of a direct exchange would be mostly heads. */
+  /** With fewer parameters, the messages of a direct exchange would be mostly headers. */
   private static final long FEWEST_FOR_DIRECT = 1 << 20;
 
   private final RunConfig config;
 
-  /** The exchange of a run with a built-in server. */
   public CentralExchange(Setup setup) {
     super(setup);
     this.config = setup.config();
@@ -110,12 +109,11 @@ public non-sealed class CentralExchange extends Exchange {
                     : ""));
   }
 
-  /** Has a worker that can reach the other members offer to exchange directly, if the run may. */
+  /** Lets a worker that can reach the other members exchange directly, if the run allows it. */
   public final ServerWorker reachingOthers(ServerWorker worker) {
     return mayBeDirect() ? setup().codecs().direct(worker) : worker;
   }
 
-  /** The plan of the server of run {@code run}. */
   protected final ServerPlan serverPlan(long run) {
     return ServerPlans.of(setup().plan(), run, setup().feed());
   }
@@ -172,7 +170,7 @@ public non-sealed class CentralExchange extends Exchange {
     return setup().protection().protect(worker, secret);
   }
 
-  /** A worker before its pushes are encoded or protected. */
+  /** The worker that the codec and the protection then wrap. */
   protected ServerWorker plainWorker(
       long run, double timeout, double secondsPerStep, @Nullable PushEncoder encoder) {
     // In a synchronous round the answer comes after the slowest worker's push, however long that

@@ -16,7 +16,7 @@ import org.estafette.training.checkpoint.StoredCheckpoint;
  * as a {@link ModelState}, in place of one vector.
  */
 public interface CompositeModel {
-  /** What writes a state into a checkpoint. */
+  /** The writer that saves the state in a checkpoint. */
   CompositeWriter writer(ModelState state);
 
   /**

@@ -43,18 +43,17 @@ public final class DecentralizedExchange extends Exchange {
   /** Messages that a worker may hold of each neighbour. */
   private static final int PER_NEIGHBOUR = 6;
 
-  /** The largest factor on an update with few neighbours, which several rounds spread. */
+  /** The cap on an update's weight in a graph of few neighbours, where it spreads slowly. */
   private static final int SMALL_GRAPH = 4;
 
-  /** A graph that was chosen for a few workers would mix more than these too slowly. */
+  /** The most workers in a graph that was chosen for a few: more would mix too slowly. */
   private static final int PLACES_OF_SMALL_GRAPH = 8;
 
-  /** A graph grows with the workers that join, and a port has room for one of this size. */
+  /** A graph grows as workers join, so a port keeps room for a graph of this many workers. */
   private static final int LARGE_GRAPH = 128;
 
   private final RunConfig config;
 
-  /** The exchange of a run without a server. */
   public DecentralizedExchange(Setup setup) {
     super(setup);
     this.config = setup.config();
@@ -87,7 +86,7 @@ public final class DecentralizedExchange extends Exchange {
         reports);
   }
 
-  /** With three notices in each timeout, one may be lost. */
+  /** A worker reports three times in each timeout, so that one report may be lost. */
   private double noticeSeconds() {
     return config.peers().awaitsSteps() && !ConfiguredPeers.asynchronous(config)
         ? config.peers().timeout().toNanos() / 3e9
@@ -99,7 +98,7 @@ public final class DecentralizedExchange extends Exchange {
     long shard = order.shard();
     long first = feed.firstStepOfPeer(order.shard());
     if (!assigns() && feed.shards() > 1 && !ownShards()) {
-      // It goes through all shards, on steps that no other worker takes.
+      // The worker visits all shards, at step numbers that no other worker uses.
       shard += CounterRandom.bits(0, order.shardStep()) >>> 2;
       first = order.shard() * feed.budget().steps();
     }
@@ -113,7 +112,7 @@ public final class DecentralizedExchange extends Exchange {
         order.share());
   }
 
-  /** With other weights, runs without a server have always ignored {@code shards.choice}. */
+  /** Whether each worker keeps its shard. Only weights by agreement obey {@code shards.choice}. */
   private boolean ownShards() {
     return !assigns()
         && setup().feed().shards() > 1
@@ -131,7 +130,7 @@ public final class DecentralizedExchange extends Exchange {
     return setup().feed().assigned();
   }
 
-  /** The account of a run that goes on from that state, or is new if it is null. */
+  /** The ledger of a run that resumes from that state, or of a new run if the state is null. */
   public PeerLedger newLedger(@Nullable ServerState resume, PeerLedger.Workers workers) {
     Feed feed = setup().feed();
     BatchSize batch = feed.budget().batch();
@@ -148,7 +147,7 @@ public final class DecentralizedExchange extends Exchange {
   }
 
   /**
-   * The state that a checkpoint keeps of a mean.
+   * The state that a checkpoint stores for the workers' mean model.
    *
    * @param budget the run's present length in steps
    * @param incarnations the last one of each slot
@@ -208,7 +207,7 @@ public final class DecentralizedExchange extends Exchange {
     return progress.samples() != implied ? progress.samples() : 0;
   }
 
-  /** The steps that each worker is taken to have behind it in a run that goes on from a mean. */
+  /** The steps that each worker is credited with when a run resumes from a mean model. */
   public long stepsBefore(PeerProgress mean) {
     return wholeSteps(mean) / config.workers().count();
   }
@@ -217,7 +216,7 @@ public final class DecentralizedExchange extends Exchange {
     return (long) batches(progress);
   }
 
-  /** The samples in a mean, counted in whole batches. */
+  /** The samples that a mean model has been trained on, in batches. */
   public double batches(PeerProgress progress) {
     return (double) progress.samples() / setup().feed().budget().batch().samples();
   }
@@ -226,7 +225,7 @@ public final class DecentralizedExchange extends Exchange {
     LocalSteps schedule = ConfiguredMethods.localSteps(config);
     boolean runWide = !config.schedule().perShard();
     if (!config.server().outer().byAgreement()) {
-      // Such runs by epochs have always had equal rounds.
+      // Without weights by agreement, a run by epochs has rounds of equal length.
       LocalSteps steps =
           setup().plan().feed() == FeedKind.EPOCHS
               ? new LocalSteps.Fixed(ConfiguredPeers.plan(config, 0).steps())
@@ -241,7 +240,8 @@ public final class DecentralizedExchange extends Exchange {
                 : Math.max(
                     SMALL_GRAPH,
                     1 + Math.max(neighbours, isElastic() ? elasticNeighbours(workers) : 0));
-    // A scaled rate has taken most of the gain, and peers learn of an overshoot rounds later.
+    // The cap on the sum of weights is lower with a scaled learning rate, which has already taken
+    // most of the gain: peers notice an overshoot only rounds later.
     double together = config.hasDefault("schedule.scaling") ? MOST_WEIGHT : 1.5;
     StepBudget budget = setup().feed().budget();
     BatchSize batch = budget.batch();
@@ -262,7 +262,7 @@ public final class DecentralizedExchange extends Exchange {
     return config.topology().graph().name().equals("elastic");
   }
 
-  /** About as many as each of so many workers has: two for each power of two. */
+  /** The approximate degree of the elastic graph: two neighbours for each power of two. */
   private static int elasticNeighbours(int workers) {
     return 2 * Integer.numberOfTrailingZeros(Integer.highestOneBit(workers)) - 1;
   }
@@ -279,9 +279,7 @@ public final class DecentralizedExchange extends Exchange {
     return new PeerMembership(ledger, newPaces(places), needsAll, config.server().guard(), workers);
   }
 
-  /**
-   * The most that a sound step moves a parameter, as a root mean square; 0 if that is not known.
-   */
+  /** The largest root mean square of a sound step's change to the parameters; 0 if unknown. */
   public double longestStep() {
     // By default 10 times the rate, which is Adam's longest step.
     double longest = config.server().guard().normFactor() / 3 * peakRate();
@@ -300,7 +298,8 @@ public final class DecentralizedExchange extends Exchange {
   @Override
   public PortPlan port(int local, int served) {
     // A worker keeps the newest message of each neighbour and part while those of the next
-    // exchanges arrive. With fewer vectors, it could block the message that it is waiting for.
+    // exchanges arrive. With fewer buffers, it could block the message that it is waiting for. The
+    // port allocates buffers only on demand.
 
     // It makes only the vectors that it needs.
     int workers = Math.max(LARGE_GRAPH, config.workers().count());

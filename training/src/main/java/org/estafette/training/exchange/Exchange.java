@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** How the updates of a run meet, and the memory that this takes. */
 public abstract sealed class Exchange permits CentralExchange, DecentralizedExchange {
-  /** What any exchange is made from. */
+  /** The parts of a run that every exchange needs. */
   public record Setup(
       RunPlan plan, Feed feed, ModelSpec model, ConfiguredCodecs codecs, Protection protection) {
     /** The run's settings. */
@@ -44,7 +44,6 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
     setup.codecs().pushMemory(false); // Wrong options are reported before anything is started.
   }
 
-  /** What it was made from. */
   public final Setup setup() {
     return setup;
   }
@@ -54,14 +53,11 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
     return snapshot;
   }
 
-  /** Unpacks the payloads of this run's updates. */
   public final Payloads payloads() {
     return setup.codecs().payloads();
   }
 
-  /**
-   * A new encoder of the configured codec for one worker's pushes; null if they are not encoded.
-   */
+  /** A new encoder for one worker's pushes; null if pushes are not encoded. */
   public final @Nullable PushEncoder newEncoder() {
     return setup.codecs().pushes().orElse(null);
   }
@@ -79,17 +75,17 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
     return Optional.empty();
   }
 
-  /** The keys that the run has set for it, and that have no effect in a simulation. */
+  /** The keys of this exchange that the run has set, but that a simulation ignores. */
   public List<String> notSimulated() {
     return List.of();
   }
 
-  /** What it adds to the description of the model, for users: one line for each fact. */
+  /** Lines that the exchange adds to the description of the model, by their labels. */
   public Map<String, String> factsOfModel() {
     return Map.of();
   }
 
-  /** How updates meet, for users. */
+  /** Lines that tell users how updates meet, by their labels. */
   public abstract Map<String, String> facts();
 
   /**
@@ -111,12 +107,12 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
     return localWorkers > 0 ? own.plus(ofLocalServers(0)) : own;
   }
 
-  /** What the port of a node that only has workers holds at its peak, their answers included. */
+  /** The peak memory of the port of a node that only has workers, with their answers. */
   public Footprint nodeFootprint(int workers) {
     return ofNode(node(streamBytes(), workers, 0));
   }
 
-  /** The sum of both, if each worker has a process of its own on the coordinator's machine. */
+  /** The peak memory of coordinator and workers, if each worker is a process on one machine. */
   public final Footprint processesFootprint(int workers) {
     long stream = ChannelConfig.localStreamBytes(setup.config().network().channel().term());
     return ofCoordinator(node(stream, 0, workers))
@@ -124,7 +120,7 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
         .plus(ofLocalServers(stream));
   }
 
-  /** The streams to that many further nodes. */
+  /** The memory of the streams to that many further nodes. */
   public final Footprint streams(int nodes) {
     return node(streamBytes(), 0, 0).streams(nodes);
   }
@@ -134,26 +130,22 @@ public abstract sealed class Exchange permits CentralExchange, DecentralizedExch
     return 0;
   }
 
-  /** Of the node that hosts the run. */
+  /** The peak memory of the node that hosts the run. */
   protected abstract Footprint ofCoordinator(NodeFootprint node);
 
   abstract Footprint ofNode(NodeFootprint node);
 
-  /**
-   * Of the further servers that the run starts itself.
-   *
-   * @param streamBytes what each pays for a stream
-   */
+  /** The memory of the servers that the run starts itself, if a stream takes those bytes. */
   protected Footprint ofLocalServers(long streamBytes) {
     return Footprint.NONE;
   }
 
-  /** What a worker's process pays for a stream that the coordinator's does not pay for. */
+  /** The bytes of a worker process's stream that are not counted with the coordinator. */
   long betweenWorkers(long streamBytes) {
     return 0;
   }
 
-  /** Counts for a node with that many workers, which serves so many others. */
+  /** The memory counter of a node with {@code local} workers that serves {@code remote} others. */
   protected final NodeFootprint node(long streamBytes, int local, int remote) {
     return new NodeFootprint(setup, streamBytes, local, remote);
   }

@@ -41,7 +41,6 @@ public final class NodeFootprint {
     this.remote = remote;
   }
 
-  /** The workers of the node. */
   public int local() {
     return local;
   }
@@ -51,7 +50,7 @@ public final class NodeFootprint {
   }
 
   /**
-   * Of a server with one model.
+   * The memory of a server with one model.
    *
    * @param outer vectors of its outer optimizer
    * @param partial whether a push may cover only some of the parameters
@@ -68,7 +67,7 @@ public final class NodeFootprint {
         .plus(ofPort(port));
   }
 
-  /** Of the pushes and answers of a server at which no two workers share an answer. */
+  /** The memory of the pushes and answers of a server that gives each worker its own answer. */
   public Footprint ofOwnAnswers() {
     PortPlan port = PortPlan.withServer(plan, vector, local, workers());
     return vectors("server", "pushes", pushes(port, sending(port)))
@@ -88,19 +87,19 @@ public final class NodeFootprint {
         .plus(streams(remote));
   }
 
-  /** The workers whose pushes are not handed over. */
+  /** The number of workers whose pushes are copied through the channel. */
   private int sending(PortPlan port) {
     return port.handsOver() && !codecs.alwaysEncodes() ? remote : workers();
   }
 
-  /** Of a node that only has workers of a server. */
+  /** The memory of a node that only has workers of a server. */
   Footprint ofWorkers() {
     return vectors("channel", "answers", answers())
         .plus(decoding(codecs.answerBytes()))
         .plus(streams(1));
   }
 
-  /** The vectors of the configured outer optimizer. */
+  /** The number of vectors in the outer optimizer's state. */
   public int outerVectors() {
     return ConfiguredMethods.outer(config, 1, Precision.FLOAT32).vectors().size();
   }
@@ -121,8 +120,8 @@ public final class NodeFootprint {
   }
 
   /**
-   * What nobody covers is put aside during a step, at worst nearly all of the parameters and of the
-   * outer optimizer. An asynchronous server also weighs the push in a vector of its own.
+   * A step saves the parameters that no push covers, and their optimizer state: at worst nearly
+   * all. An asynchronous server also needs a vector for the weighted push.
    */
   private int forPartialPushes(int outer) {
     return 1 + outer + (config.synchronous() ? 0 : 1);
@@ -145,7 +144,7 @@ public final class NodeFootprint {
       return 1; // All workers get the same one.
     }
     int here = port.handsOver() ? local : 0;
-    // A push that is handed over needs no turn, and makes one more version old.
+    // A push that is handed over does not wait for a turn, so one more old version can be in use.
     int underWay = port.takesTurns() ? PortPlan.ANSWERS_IN_TURN + Math.min(1, here) : sending;
     // The server keeps the first answer until it knows whether the worker compresses.
     int first = sending > 0 && !config.exchange().codec().name().equals("none") ? 1 : 0;
@@ -156,7 +155,7 @@ public final class NodeFootprint {
     return port.handsOver() && codecs.answerBytes() == 0 ? 0 : answers();
   }
 
-  /** A worker keeps its answer for the round; a small one may have a repetition beside it. */
+  /** A worker keeps its answer during the round. A small model leaves room for a duplicate. */
   private int answers() {
     return local == 0 || PortPlan.large(vector) ? local : local + 1;
   }

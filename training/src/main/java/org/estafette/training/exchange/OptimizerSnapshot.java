@@ -35,7 +35,7 @@ public final class OptimizerSnapshot {
 
   OptimizerSnapshot() {}
 
-  /** Whether the run's answers follow from its seed alone, which is worth a copy in each round. */
+  /** Whether the seed alone determines the run's answers, so that a copy per round pays. */
   public static boolean suits(RunPlan plan) {
     RunConfig config = plan.config();
     return plan.objective() == Objective.REWARDS
@@ -117,7 +117,7 @@ public final class OptimizerSnapshot {
       former = state;
       copied = NONE;
     }
-    // Without the lock, for which the server must not have to wait.
+    // The copy is made outside the lock, so that the server never waits for it.
     set(steps, former == null ? trainer.state() : trainer.stateReusing(former));
     return true;
   }

@@ -22,7 +22,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int 
   /** From this size on, a vector costs more than the time that a spare one would save. */
   private static final long LARGE_BYTES = 32L << 20;
 
-  /** From this size on, the way through the channel takes a noticeable part of a core. */
+  /** From this size on, copying a vector through the channel takes a noticeable part of a core. */
   private static final long HANDED_OVER_BYTES = 4L << 20;
 
   /** The packages of the built-in outer rules. The second is only ever found as a service. */
@@ -35,7 +35,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int 
   /** Versions that may still be on their way to workers when the next push gets its turn. */
   public static final int ANSWERS_IN_TURN = 1;
 
-  /** Whether vectors of that size are worth waiting for. */
+  /** Whether a vector is so large that it is better to wait than to allocate another. */
   public static boolean large(long vectorBytes) {
     return vectorBytes >= LARGE_BYTES;
   }
@@ -49,7 +49,6 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int 
     return !config.ownStrategy().named() && OUR_RULES.contains(rule.getClass().getPackageName());
   }
 
-  /** This plan with further receive buffers. */
   public PortPlan plus(int buffers) {
     return new PortPlan(capacity + buffers, takesTurns, handsOver, spares);
   }
@@ -60,8 +59,8 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int 
   }
 
   /**
-   * This plan with spares for so many workers. The built-in engine gets none, because its push
-   * takes the memory that its gradient has given back, and its steps are long beside page faults.
+   * This plan with {@code each} spare vectors per worker. The built-in engine gets none: its push
+   * reuses the gradient's memory, and page faults cost little beside its long steps.
    */
   PortPlan withSpares(RunPlan plan, int workers, int each) {
     boolean builtIn = plan.engine() != EngineKind.TORCH && plan.engine() != EngineKind.SCRIPT;
@@ -81,11 +80,12 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int 
     if (served == 0) {
       return holding(2 * local + 1).withSpares(plan, local, 1);
     }
-    // A user's server or mailbox may wait for several pushes, and their worker may change an
+    // A user's server or mailbox may wait for several pushes, and a user's worker may change an
     // answer.
     boolean builtIn = builtIn(config);
     boolean takesTurns = builtIn && large(vectorBytes) && !ConfiguredMailbox.usersOwn(config);
-    // Faults act on frames, and a server that changes a push would change its repetition, too.
+    // Injected faults act on the channel's frames. And a server that changes a push in place would
+    // also change the copy that the worker keeps for resending.
     boolean handsOver =
         builtIn
             && vectorBytes >= HANDED_OVER_BYTES

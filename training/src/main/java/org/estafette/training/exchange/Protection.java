@@ -24,36 +24,32 @@ public interface Protection {
     return key;
   }
 
-  /** How a round's pushes are combined, with any noise from that key; empty for the usual way. */
+  /** Combines a round's pushes, with noise derived from the key; empty for the configured rule. */
   default Optional<Aggregation> aggregation(byte[] key) {
     return Optional.empty();
   }
 
-  /** The server of synchronous rounds that suits the protected workers. */
+  /** Wraps a server of synchronous rounds, so that it can read the protected workers' pushes. */
   default Server protect(Server rounds) {
     return rounds;
   }
 
-  /** A worker that hides what it must not send, by that secret if it needs one. */
+  /** Wraps a worker, so that it hides what it must not send. Masks derive from the secret. */
   default ServerWorker protect(ServerWorker plain, byte[] secret) {
     return plain;
   }
 
-  /** The bytes that each worker keeps to itself and puts into each answer, by what they hold. */
+  /** The bytes that each worker never sends and puts back into each answer, by their purpose. */
   default Map<String, Long> keptBytes() {
     return Map.of();
   }
 
-  /**
-   * Continues the account of the run in a folder, new or not, before the server is made.
-   *
-   * @param simulated whether the run is a simulation
-   */
+  /** Opens the run's privacy account in its folder, before the server is made. */
   default void start(
       RunFolder folder, StepBudget steps, boolean simulated, Consumer<Notice> notices)
       throws IOException {}
 
-  /** What the run has spent so far; empty unless it has a budget. */
+  /** The privacy budget that the run has spent; empty if it has no budget. */
   default Optional<Account> account() {
     return Optional.empty();
   }
@@ -66,7 +62,7 @@ public interface Protection {
     /** What has been spent, as fields for metrics, status and summary. */
     Map<String, Object> fields();
 
-    /** What a checkpoint keeps of it, by the name of the file. */
+    /** The files that a checkpoint keeps of the account, by name. */
     Map<String, byte[]> files() throws IOException;
   }
 }

@@ -28,9 +28,7 @@ public final class ServerPlans {
 
   private ServerPlans() {}
 
-  /**
-   * @param budget local steps of the whole run
-   */
+  /** The plan of a server whose run has {@code budget} local steps in all. */
   public static ServerPlan of(RunPlan plan, long run, long budget, long[] shardSizes) {
     return of(plan, run, budget, shardSizes, BatchSize.INDIVISIBLE, shardChoice(plan));
   }
@@ -53,8 +51,9 @@ public final class ServerPlans {
   }
 
   /**
-   * A script keeps its shard, because it may have read only that one. The shards are taken to be
-   * alike if a slow worker may wait, so its data need not count in full.
+   * Whether a script's shards count as identically distributed. A script keeps its shard, because
+   * it may have read only that one. If slow workers may be left idle, no shard needs to count in
+   * full, so the shards must be alike.
    */
   static boolean scriptHasLikeShards(RunPlan plan) {
     RunConfig config = plan.config();

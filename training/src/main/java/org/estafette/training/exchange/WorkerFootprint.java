@@ -11,28 +11,24 @@ import org.estafette.training.engine.Engine;
 import org.estafette.training.method.ConfiguredPeers;
 import org.estafette.training.plan.Round;
 
-/**
- * What a worker holds beside its trainer. The server's answer, which it reads in place, and the
- * messages of neighbours are counted with the node's port.
- */
+/** Counts {@link Exchange#workerFootprint}. */
 record WorkerFootprint(Exchange.Setup setup, Engine.Site site) {
   private static final String HOLDER = "worker";
 
-  /**
-   * @param slowLink whether to count what it only takes up if exchanges are slow
-   */
+  /** With {@code slowLink}, it counts the compression and overlap that "auto" may start. */
   Footprint withServer(boolean slowLink) {
     RunConfig config = setup.config();
     PushEncoder.Memory codec = setup.codecs().pushMemory(slowLink);
     Overlap overlap = config.exchange().overlap();
     boolean overlaps = overlap == Overlap.ON || overlap == Overlap.AUTO && slowLink;
     Map<String, Long> kept = setup.protection().keptBytes();
-    // Each of these makes its own version of the answer, or keeps an answer until the next one.
+    // The codec, the protection and a user's strategy may each hold their own copy of the answer.
     int starts =
         (codec.changesStart() || codec.keepsAnswer() ? 1 : 0)
             + (kept.isEmpty() ? 0 : 1)
             + (config.ownStrategy().named() ? 1 : 0);
-    // An overlapped round has a start of its own, which a GPU keeps in its memory.
+    // An overlapped round needs its own copy of its starting point. On a GPU, that copy is in the
+    // GPU's memory.
     int overlapped =
         !overlaps ? 0 : (codec.keepsAnswer() ? 1 : 0) + (site != Engine.Site.GPU ? 1 : 0);
     Footprint all =
@@ -56,7 +52,7 @@ record WorkerFootprint(Exchange.Setup setup, Engine.Site site) {
         .plus(push(false));
   }
 
-  /** Nothing where it takes the memory that the gradient has given back. */
+  /** A push costs nothing if it can reuse the memory that the gradient has released. */
   private Footprint push(boolean duringSteps) {
     boolean replacesGradient =
         site == Engine.Site.CPU

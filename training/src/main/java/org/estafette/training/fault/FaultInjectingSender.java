@@ -71,11 +71,7 @@ public final class FaultInjectingSender implements FrameSender {
     }
   }
 
-  /**
-   * Wraps the channel.
-   *
-   * @param peers gives the name under which fault plans know an address in a frame's header
-   */
+  /** Wraps the channel. {@code peers} maps a frame's addresses to their names in fault plans. */
   public FaultInjectingSender(
       String name,
       FrameCarrier channel,

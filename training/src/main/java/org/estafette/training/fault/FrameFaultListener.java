@@ -7,6 +7,5 @@ public interface FrameFaultListener {
   /** One copy of the frame will not arrive. */
   void lost(FrameHeader frame, String why);
 
-  /** The frame has been duplicated. */
   void duplicated(FrameHeader frame);
 }

@@ -24,11 +24,7 @@ public final class NodeFaults {
   private volatile double isolatedUntil = Double.NEGATIVE_INFINITY;
   private volatile Runnable onIsolation = () -> {};
 
-  /**
-   * No faults are active at first.
-   *
-   * @param node name of the node, which makes its random choices differ from those of other nodes
-   */
+  /** The node's name seeds its random choices, so that they differ from those of other nodes. */
   public NodeFaults(String node) {
     this.node = node.hashCode();
   }

@@ -42,7 +42,6 @@ public sealed interface DataUse
     }
   }
 
-  /** See {@link #RECORDED}. */
   record Recorded() implements DataUse {
     @Override
     public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
@@ -50,11 +49,7 @@ public sealed interface DataUse
     }
   }
 
-  /**
-   * A node that has joined a run, and reads the run's data.
-   *
-   * @param coordinator is asked for the blocks of a streamed text
-   */
+  /** A node that reads the run's data, and gets a streamed text's blocks from the coordinator. */
   record Joined(StreamedCorpus.Coordinator coordinator) implements DataUse {
     @Override
     public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
@@ -64,11 +59,7 @@ public sealed interface DataUse
     }
   }
 
-  /**
-   * A resumed run by epochs, which may get a new length.
-   *
-   * @param before the configuration that it had
-   */
+  /** A resumed run by epochs, which may get another length than it had {@code before}. */
   record Resumed(RunConfig before) implements DataUse {
     @Override
     public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {
@@ -87,11 +78,7 @@ public sealed interface DataUse
     }
   }
 
-  /**
-   * The measurement of a stored model.
-   *
-   * @param validationOnly whether all data is for validation
-   */
+  /** The measurement of a stored model. With {@code validationOnly}, all data is for validation. */
   record Measured(boolean validationOnly) implements DataUse {
     @Override
     public SettledData read(RunConfig config, Datasets datasets) throws UnreadableDataException {

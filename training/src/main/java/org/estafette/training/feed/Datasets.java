@@ -33,11 +33,7 @@ import org.estafette.training.plan.RunPlan;
 import org.estafette.training.plan.SharedModelKind;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Opens the data of a configuration.
- *
- * @param facts for the plan, which decides on the shards
- */
+/** Opens the data of a configuration. The facts go into the plan, which decides on the shards. */
 public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> notices) {
   /** Opens only the data, to look at it. */
   public static Dataset open(RunConfig config, ReadProgress progress, Consumer<Notice> notices)
@@ -45,7 +41,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
     return new Datasets(Facts.NONE, progress, notices).open(config, null, false);
   }
 
-  /** The same for data of which the user need not hear. */
+  /** A copy that opens data without showing progress or notices. */
   public Datasets quiet() {
     return new Datasets(facts, progress, _ -> {});
   }

@@ -155,9 +155,7 @@ public final class Feed {
     return UserClasses.call(MethodKind.TRANSFORM.key(), config.data().transform().name(), call);
   }
 
-  /**
-   * @throws ConfigException if the transform cannot work with such a model
-   */
+  /** Refuses a model with which the transform cannot work. */
   public void checkTransform(Supplier<Model> models) {
     if (hasTransform()) {
       try (Model model = models.get()) {
@@ -244,7 +242,7 @@ public final class Feed {
     return own ? index % dataset.shards() : byEpochs() || inTurns ? 0 : shard;
   }
 
-  /** The steps of a shared shard are dealt in turn. */
+  /** The workers take the steps of a shared shard in turn. */
   private long stepOfData(int shard, long step) {
     return !own && inTurns ? step * config.workers().count() + shard : step;
   }
@@ -263,7 +261,7 @@ public final class Feed {
             to);
   }
 
-  /** The tokens of one of those. */
+  /** The number of tokens of such an example. */
   public int tokensOf(int example) {
     return ((ExampleDataset) dataset).examples().training().get(example).length();
   }

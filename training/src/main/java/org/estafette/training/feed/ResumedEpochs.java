@@ -24,11 +24,7 @@ public final class ResumedEpochs {
     return Notice.caution("--resume with " + change).about(Topic.RESUMED_EPOCHS);
   }
 
-  /**
-   * The configuration of a resumed run, which goes by epochs if and only if it did before.
-   *
-   * @throws ConfigException if the user asks for anything else
-   */
+  /** A resumed run goes by epochs exactly if it did before. Asking for anything else is refused. */
   public static RunConfig asBegun(RunConfig before, RunConfig now) {
     if (before.epochs().off() == now.epochs().off()) {
       return now;

@@ -8,9 +8,7 @@ package org.estafette.training.feed;
  * @param shared see {@link Feed#shared}
  */
 public record RunData(boolean preferences, long steps, boolean shared) {
-  /**
-   * @throws IllegalArgumentException if there are no steps
-   */
+  /** Refuses a run without steps. */
   public RunData {
     if (steps < 1) {
       throw new IllegalArgumentException("steps=" + steps + " (expected >= 1)");

@@ -43,7 +43,6 @@ public record SavedPlace(String numbering, String position) {
     return feed.config().model().stepBatch() / feed.budget().batch().samples();
   }
 
-  /** See {@link #numbering()}. */
   public static String numbering(Feed feed, StreamedText text) {
     String batch = feed.config().model().stepBatch() + " " + windowsOfUnit(feed);
     return KnownDigests.ofLines(List.of(text.mixture().numbering(), batch)).substring(0, 16);

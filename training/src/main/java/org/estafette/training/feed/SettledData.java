@@ -44,11 +44,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     this(config, dataset, null);
   }
 
-  /**
-   * Opens the data of a run that has recorded its settings.
-   *
-   * @throws ConfigException if the examples are not those on which the run's epochs were counted
-   */
+  /** Opens the data of a begun run, and refuses other examples than its epochs were counted on. */
   static SettledData recorded(RunConfig config, Datasets opener) throws UnreadableDataException {
     Dataset dataset = opener.open(config, null, false);
     long size = Feed.size(config, dataset);
@@ -68,11 +64,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     return new SettledData(config, dataset);
   }
 
-  /**
-   * The data that a node has brought.
-   *
-   * @throws ConfigException if it needs another loss than the run's
-   */
+  /** Opens a node's own data, and refuses it if it needs another loss than the run's. */
   static SettledData own(RunConfig config, int workers, RunData run, Datasets opener)
       throws UnreadableDataException {
     Dataset dataset = opener.open(config, workers, null, false);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the tokens of a step are only known from their reports. Thread-safe.
  */
 public final class StepBudget {
-  /** A run with more workers is taken to have them on several machines. */
+  /** A run with more workers than this is assumed to have them on several machines. */
   private static final int LOCAL_WORKERS = 32;
 
   /** About the least that a sampled answer takes, with its text and its probabilities. */
@@ -43,8 +43,8 @@ public final class StepBudget {
   private final boolean divisible;
 
   /**
-   * Whether machines that join share the batch that was chosen for one. With rewards, a larger one
-   * would teach little more in a step.
+   * Whether machines that join divide the batch that was chosen for one machine. With rewards, a
+   * larger batch would teach little more in a step.
    */
   private final boolean sharesBatch;
 
@@ -66,7 +66,6 @@ public final class StepBudget {
   /** If external processes read the data, 1 until their first report. */
   private volatile double tokensPerStep;
 
-  /** See {@link Feed#queued}. */
   private final boolean queued;
 
   /** Whether the scripts' own loops end the run, and its tokens don't. */

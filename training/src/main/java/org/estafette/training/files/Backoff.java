@@ -22,9 +22,7 @@ public final class Backoff {
   private final RandomGenerator random;
   private long bound;
 
-  /**
-   * @param first the most that the first pause takes
-   */
+  /** The first pause takes at most {@code first}. */
   public Backoff(Duration first) {
     this(first, new SplittableRandom());
   }

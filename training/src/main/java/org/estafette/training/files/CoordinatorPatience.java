@@ -27,10 +27,7 @@ final class CoordinatorPatience implements Retries.Patience {
     this.notices = notices;
   }
 
-  /**
-   * @param patience for how long every attempt may fail
-   * @param refusal a failure that is never tried again
-   */
+  /** Retries until all attempts have failed for {@code patience}, but never after a refusal. */
   static Retries retries(
       Duration patience, Class<? extends IOException> refusal, Consumer<Notice> notices) {
     return new Retries(new CoordinatorPatience(patience, refusal, notices));

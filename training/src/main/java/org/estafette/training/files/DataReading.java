@@ -70,11 +70,7 @@ final class DataReading {
     return lines.contains("") ? "" : KnownDigests.ofLines(lines);
   }
 
-  /**
-   * Describes the data, which was opened from these files.
-   *
-   * @param known pieces that were hashed before
-   */
+  /** Describes the data that was opened from these files, reusing the {@code known} digests. */
   DataManifest manifest(Dataset dataset, List<DataPiece> known, Consumer<Notice> notices)
       throws IOException {
     TracedData traced = dataset instanceof TracedData tells ? tells : null;

@@ -77,11 +77,7 @@ final class Download {
     }
   }
 
-  /**
-   * The same for one of several entries, of whose progress the caller tells.
-   *
-   * @return whether anything had to be fetched
-   */
+  /** Fetches one of several entries with shared progress, and returns whether any was missing. */
   boolean runWith(FetchProgress progress) throws IOException {
     return run(null, progress);
   }

@@ -63,11 +63,7 @@ public final class ExtraFiles implements AutoCloseable {
     return FileManifest.JSON.writeValueAsBytes(description);
   }
 
-  /**
-   * What the coordinator serves under that name.
-   *
-   * @throws FileNotFoundException if it has nothing
-   */
+  /** What the coordinator serves under that name; a {@link FileNotFoundException} if nothing. */
   public <T> T description(String name, Class<T> type) throws IOException {
     byte[] json =
         retries.get(() -> {

@@ -19,9 +19,7 @@ final class FetchProgress {
   private final Pace pace;
   private final AtomicLong received = new AtomicLong();
 
-  /**
-   * @param before the bytes of {@code total} that are there already
-   */
+  /** {@code before} of the {@code total} bytes are there already. */
   FetchProgress(Part part, long total, long before, Consumer<Notice> notices, LongSupplier clock) {
     this("the " + part.label, total, before, notices, clock);
   }

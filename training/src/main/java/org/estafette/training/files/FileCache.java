@@ -27,9 +27,7 @@ final class FileCache {
   private final Path digests;
   private final long bound;
 
-  /**
-   * @param root the folder of the whole cache
-   */
+  /** {@code root} is the folder of the whole cache. */
   FileCache(Path root, long bound, Cache.Disk disk) {
     this.cache = new Cache(root, OptionalLong.of(bound), disk);
     this.folder = cache.fetched();
@@ -51,9 +49,7 @@ final class FileCache {
     return digests.resolve(UserCache.key(List.of("copy", copy.toRealPath().toString())));
   }
 
-  /**
-   * @throws ConfigException if this platform cannot keep files with the part's names
-   */
+  /** Refuses a part whose file names this platform cannot store. */
   CachedPart entry(ListedPart part) {
     part.checkNamesOn(Platform.current());
     String id = KnownDigests.ofLines(List.of(part.sha256(), part.name()));

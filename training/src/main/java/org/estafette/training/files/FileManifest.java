@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the workers of a run read from disk, by size and SHA-256. It holds no absolute paths. */
 public final class FileManifest {
-  /** The size of the longest manifest. */
+  /** The largest size of a manifest. */
   public static final int MAX_BYTES = 32 << 20;
 
   /** The most files of one part. */

@@ -106,9 +106,7 @@ record ListedPart(
     }
   }
 
-  /**
-   * @throws ConfigException if a platform cannot keep files with these names
-   */
+  /** Refuses file names that the platform cannot store. */
   void checkNamesOn(Platform platform) {
     List<String> paths = files.stream().map(file -> name + "/" + file.name()).toList();
     String problem = platform.fileNames().problem(paths);

@@ -51,11 +51,7 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
     return run != null;
   }
 
-  /**
-   * Checks the data that the node has opened.
-   *
-   * @throws ConfigException if it is to be the run's, but has other tokens or another split
-   */
+  /** Refuses opened data that should be the run's, but has other tokens or another split. */
   public void check(Dataset opened) {
     String own = DataReading.contentDigest(opened);
     if (!tokens.isEmpty() && !own.isEmpty() && !own.equals(tokens)) {

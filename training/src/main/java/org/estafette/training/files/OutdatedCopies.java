@@ -82,9 +82,7 @@ public final class OutdatedCopies {
     return keys;
   }
 
-  /**
-   * @param parts all that one key can name
-   */
+  /** The {@code parts} are all those that one key can name. */
   private boolean areOutdated(List<Part> parts, FileManifest manifest) throws IOException {
     List<Part> named = parts.stream().filter(configured::namesFile).toList();
     List<Part> ofRun =

@@ -90,11 +90,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   /** Null unless the run streams its text. */
   private @Nullable ServedBlocks blocks;
 
-  /**
-   * Lists the files that the workers of a run read.
-   *
-   * @param folder the run's, of which nothing is served as data
-   */
+  /** Lists the files that a run's workers read. Nothing in the run's folder is served as data. */
   public static ServedFiles of(RunParts parts, Path folder) {
 
     ServedFiles files =

@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.memory.LeastMemory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,7 @@ record ServedMemory(Supplier<Optional<LeastMemory>> least) {
   private static final Logger LOG = LoggerFactory.getLogger(ServedMemory.class);
   private static final int MAX_BYTES = 4096;
 
-  /** At the coordinator. */
+  /** The coordinator's answer. */
   InputStream open() throws IOException {
     Optional<LeastMemory> known = Optional.empty();
     try {
@@ -41,11 +40,7 @@ record ServedMemory(Supplier<Optional<LeastMemory>> least) {
             known.orElseThrow(() -> new FileNotFoundException("the run has no estimate"))));
   }
 
-  /**
-   * At the node.
-   *
-   * @throws ConfigException if it is too small
-   */
+  /** Asks the coordinator, and refuses this node if it has too little memory. */
   static void check(RunConfig config, FileSource source, Retries retries) throws IOException {
     LeastMemory least;
     try {

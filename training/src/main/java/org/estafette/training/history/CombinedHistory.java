@@ -98,10 +98,8 @@ public final class CombinedHistory {
   }
 
   /**
-   * Reads the histories in these folders.
-   *
-   * @throws DamagedHistoryException if one was changed
-   * @throws IOException if there is none, or one cannot be read
+   * Reads the histories in these folders. A changed one is a {@link DamagedHistoryException}, and a
+   * missing or unreadable one another {@link IOException}.
    */
   public static CombinedHistory read(List<Path> folders) throws IOException {
     List<ProcessHistory> all = new ArrayList<>();

@@ -62,11 +62,7 @@ final class EventFormat {
     return Long.toHexString(digest);
   }
 
-  /**
-   * Reads an event.
-   *
-   * @throws IOException if the line is not a valid event
-   */
+  /** Throws an {@link IOException} if the line is not a valid event. */
   static HistoryEvent read(JsonNode o) throws IOException {
     double at = number(o, "at").asDouble();
     String event = o.path("fact").asText();

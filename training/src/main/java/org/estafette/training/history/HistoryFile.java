@@ -36,12 +36,7 @@ final class HistoryFile implements AutoCloseable {
   private volatile @Nullable IOException failure;
   private String sum = "";
 
-  /**
-   * Creates a file.
-   *
-   * @param first contents of the first line besides the schema
-   * @throws IOException if it cannot be created
-   */
+  /** Creates a file whose first line has the schema and the fields of {@code first}. */
   HistoryFile(Path path, ObjectNode first) throws IOException {
     this.path = path;
     Platform.current().ownerOnly().createFolders(path.toAbsolutePath().resolveSibling(""));

@@ -27,9 +27,7 @@ public record GatewayAddress(String host, int port, String prefix, boolean proxy
   private static final Pattern FORM =
       Pattern.compile("(?i)(https://)?(?:\\[([^]]*)]|([^:/]*))(?::([0-9]{1,5}))?(/.*)?");
 
-  /**
-   * @throws IllegalArgumentException if a part has another form
-   */
+  /** Throws an {@link IllegalArgumentException} if a part is malformed. */
   public GatewayAddress {
     InetAddress literal = literal(host);
     host = literal == null ? host.toLowerCase(Locale.ROOT) : written(literal);

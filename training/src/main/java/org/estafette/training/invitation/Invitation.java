@@ -139,7 +139,7 @@ public final class Invitation {
     return new Invitation(others, fingerprint, secret);
   }
 
-  /** The same with this address first. If that is one too many, another IP address goes. */
+  /** A copy with this address first. If there are then too many, another IP address is dropped. */
   Invitation preferring(GatewayAddress first) {
     List<GatewayAddress> all = new ArrayList<>(addresses);
     all.remove(first);

@@ -17,7 +17,6 @@ public final class InvitationFile {
     return runFolder.resolve("invitation.txt");
   }
 
-  /** Writes or replaces the file. */
   public static void write(Path file, Invitation invitation) throws IOException {
     SecretFiles.replace(file, invitation.text() + "\n");
   }

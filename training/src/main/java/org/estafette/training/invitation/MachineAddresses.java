@@ -30,11 +30,7 @@ public final class MachineAddresses {
 
   private static volatile @Nullable Choice last;
 
-  /**
-   * An address with the name of its interface.
-   *
-   * @param prefix the bits that all addresses of its network share
-   */
+  /** An address, the name of its interface, and the length of its network prefix in bits. */
   record Found(String device, InetAddress address, int prefix) {
     boolean covers(InetAddress other) {
       int bits = 8 * address.getAddress().length;

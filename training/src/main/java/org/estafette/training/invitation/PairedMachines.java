@@ -219,7 +219,7 @@ public final class PairedMachines {
     return machine;
   }
 
-  /** A machine has a new secret in place of this one. */
+  /** Retires a secret that a machine has replaced with a new one. */
   private void giveUp(Issued secret) throws IOException {
     Map<String, Seen> all = new TreeMap<>(seen());
     Seen last = all.get(secret.id());

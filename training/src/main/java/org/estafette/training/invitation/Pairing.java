@@ -88,11 +88,7 @@ public record Pairing(
     return new Pairing(own.preferring(address), null, null, lineId, earlierLines, limits);
   }
 
-  /**
-   * Empty without the file.
-   *
-   * @throws ConfigException if it is damaged; the message does not quote it
-   */
+  /** Empty without the file. A damaged one is a {@link ConfigException} that does not quote it. */
   public static Optional<Pairing> read(Path file) throws IOException {
     if (!Files.exists(file)) {
       return Optional.empty();
@@ -124,7 +120,6 @@ public record Pairing(
     return root.hasNonNull(name) ? Invitation.parse(root.get(name).asText()) : null;
   }
 
-  /** Writes or replaces the file. */
   public void write(Path file) throws IOException {
     ObjectNode root = JSON.createObjectNode().put("invitation", own.text()).put("lineId", lineId);
     if (line != null) {

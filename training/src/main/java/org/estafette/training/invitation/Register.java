@@ -61,9 +61,7 @@ record Register(
     return root.toPrettyString() + "\n";
   }
 
-  /**
-   * @throws IOException if this is not what {@link #json} writes
-   */
+  /** Throws an {@link IOException} unless this is what {@link #json} writes. */
   static Register parse(byte[] json) throws IOException {
     try {
       JsonNode root = JSON.readTree(json);

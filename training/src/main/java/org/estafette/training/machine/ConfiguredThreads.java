@@ -38,11 +38,7 @@ public final class ConfiguredThreads {
     ComputeThreads.setDefault(config.threadsOfAll(workers, processors()));
   }
 
-  /**
-   * The same for hosts that take the place of workers.
-   *
-   * @param noun what users call one of them
-   */
+  /** The same for hosts that take the place of workers. Users call one of them {@code noun}. */
   public void divideAmong(int hosts, String noun) {
     divide(hosts);
     this.workers = new WorkerChoice(0, "");

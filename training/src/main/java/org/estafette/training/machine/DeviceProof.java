@@ -89,9 +89,7 @@ public final class DeviceProof {
     this(identity, precision, candidate, ownCode());
   }
 
-  /**
-   * @param code the jars or folders whose change ends a verdict; builds may share a version
-   */
+  /** A change to the files of {@code code} expires a verdict, as builds may share a version. */
   DeviceProof(List<String> identity, String precision, Candidate candidate, List<Path> code) {
     // Several times what rounding explains, and far below what a fault does.
     this.tolerance =

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  *     require PyTorch; otherwise empty
  */
 public record EngineChoice(Want want, String reason, String wayOut) {
-  /** How much PyTorch is wanted. */
   public enum Want {
     NOT,
     /** For a GPU. The built-in engine takes over if PyTorch can use none. */
@@ -40,11 +39,7 @@ public record EngineChoice(Want want, String reason, String wayOut) {
     this(want, reason, "");
   }
 
-  /**
-   * For a run whose workers are not programs of the user.
-   *
-   * @throws ConfigException if the user has asked for the built-in engine in vain
-   */
+  /** For a run without user's programs. Refuses the built-in engine where it cannot do the work. */
   public static EngineChoice of(RunConfig config) {
     String text = BaseSettings.architecture(config);
     boolean pretrained =

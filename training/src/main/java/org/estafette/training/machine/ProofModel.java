@@ -96,11 +96,7 @@ public final class ProofModel {
             batch.length());
   }
 
-  /**
-   * A larger one of 6 million parameters, to be timed.
-   *
-   * @param gpu whether the batch has to keep a GPU busy
-   */
+  /** A model of 6 million parameters for timing. A GPU gets a batch that keeps it busy. */
   public static ProofModel forSpeed(boolean gpu) {
     return new ProofModel(
         512,
@@ -199,9 +195,7 @@ public final class ProofModel {
             }));
   }
 
-  /**
-   * @param steps takes some steps, each of which gives the loss, and returns the result
-   */
+  /** {@code steps} takes some steps, each of which gives the loss, and returns the result. */
   private double compute(
       Device device, Float32Vector gradient, ToDoubleFunction<DoubleSupplier> steps) {
     TextLimits limits = TextLimits.of(batch.size(), batch.length());

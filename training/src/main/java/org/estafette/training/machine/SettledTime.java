@@ -29,9 +29,7 @@ final class SettledTime {
         () -> known ? compiler.getTotalCompilationTime() / 1e3 : 0);
   }
 
-  /**
-   * @param compiled the seconds that the compiler has worked so far
-   */
+  /** {@code compiled} gives the seconds that the JIT compiler has worked so far. */
   static double of(Runnable step, double longest, DoubleSupplier clock, DoubleSupplier compiled) {
     double began = clock.getAsDouble();
     double now = began;

@@ -19,11 +19,7 @@ public record TokenCost(
     return model.hidden().stream().mapToLong(h -> h.tensor().size()).sum();
   }
 
-  /**
-   * The multiply-adds for a token.
-   *
-   * @param extraPasses forward passes besides the one before the backward pass
-   */
+  /** The multiply-adds for a token, with that many forward passes besides the usual one. */
   public double multiplyAdds(int extraPasses) {
     // A frozen matrix has no gradient of its own.
     int products = (adapters == 0 ? 3 : 2) + extraPasses;

@@ -107,11 +107,7 @@ public final class WorkerDevices implements AutoCloseable {
     return best;
   }
 
-  /**
-   * Opens a GPU for a moment.
-   *
-   * @throws RuntimeException if it does not open, or other programs have filled it
-   */
+  /** Opens a GPU for a moment, and throws if that fails or other programs have filled it. */
   private static long freeBytes(Choice choice) {
     try (Device device = Devices.open(choice.name(), choice.precision())) {
       long free = device.freeBytes();
@@ -143,11 +139,7 @@ public final class WorkerDevices implements AutoCloseable {
     return new IllegalArgumentException(cause + "; --device cpu uses the CPU instead");
   }
 
-  /**
-   * The device of the worker with this index.
-   *
-   * @throws IllegalArgumentException if it cannot be opened
-   */
+  /** The device of that worker; an {@link IllegalArgumentException} if it cannot be opened. */
   public synchronized Device of(int index) {
     int which = Math.floorMod(index, open.length());
     Device device = open.get(which);

@@ -41,10 +41,7 @@ public record LeastMemory(WorkerNeed worker) {
             (long) (CERTAIN * need.device())));
   }
 
-  /**
-   * @param config the run's, with this node's own settings
-   * @throws ConfigException if no worker can fit on this machine
-   */
+  /** Refuses this machine if no worker can fit, given the run's and the node's own settings. */
   public void check(RunConfig config) {
     if (EngineKind.trainsParts(config) || SAVINGS.stream().anyMatch(key -> typedIn(config, key))) {
       return;

@@ -2,12 +2,7 @@ package org.estafette.training.memory;
 
 import java.util.Locale;
 
-/**
- * An amount of memory that a run needs, or that a machine has for it.
- *
- * @param host bytes of main memory
- * @param gpu bytes on the GPU that holds most; 0 without a GPU
- */
+/** Bytes that a run needs or a machine has: main memory, and the fullest GPU (0 if none). */
 public record MemoryNeed(long host, long gpu) {
   /** The need of settings that cannot be used. */
   static final MemoryNeed ENDLESS = new MemoryNeed(Long.MAX_VALUE, Long.MAX_VALUE);

@@ -42,9 +42,7 @@ public final class MemoryPlan {
    */
   public record Holders(
       Engine.Memory engine, Footprint worker, Exchange exchange, long parameters) {
-    /**
-     * @param slowLink whether the link to the server may turn out to be slow
-     */
+    /** {@code slowLink} is whether the link to the server may turn out to be slow. */
     public static Holders of(Engine engine, Exchange exchange, boolean slowLink) {
       Engine.Memory memory = engine.memory();
       return new Holders(
@@ -119,9 +117,7 @@ public final class MemoryPlan {
   private final RunSize wanted;
   private final MemoryNeed room;
 
-  /**
-   * @param holders of the run at a size
-   */
+  /** {@code holders} gives what the run holds at each size. */
   public MemoryPlan(
       RunConfig config,
       Processors processors,

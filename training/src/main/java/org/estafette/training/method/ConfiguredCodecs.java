@@ -43,10 +43,7 @@ public final class ConfiguredCodecs {
 
   private final boolean roomForLongRounds;
 
-  /**
-   * @param roomForLongRounds whether this machine's workers have the memory to compress on a fast
-   *     link
-   */
+  /** {@code roomForLongRounds}: whether workers here have the memory to compress on a fast link. */
   public ConfiguredCodecs(
       RunConfig config,
       Layout layout,
@@ -70,7 +67,6 @@ public final class ConfiguredCodecs {
     return codecs;
   }
 
-  /** Unpacks the payloads of this run's updates. */
   public Payloads payloads() {
     return new Payloads(layout, readable());
   }
@@ -124,9 +120,7 @@ public final class ConfiguredCodecs {
                 : DirectPlan.fasterWay()));
   }
 
-  /**
-   * Has a worker that encodes its pushes offer to exchange them directly; any other stays as it is.
-   */
+  /** Lets a worker that encodes its pushes exchange them directly. Any other is left unchanged. */
   public ServerWorker direct(ServerWorker worker) {
     return worker instanceof EncodingWorker encoding
         ? new DirectWorker(encoding, encoding, layout, config.seed())
@@ -167,8 +161,8 @@ public final class ConfiguredCodecs {
   }
 
   /**
-   * Whether an answer to another machine may be a difference from the initial adapters. Memory is
-   * not planned for a whole model's, since that would refuse runs that fit without it.
+   * Whether an answer to another machine may be a difference from the initial adapters. No memory
+   * is planned for a whole initial model, since that would refuse runs that fit without it.
    */
   public boolean computesInitialAdapters() {
     return initial != null

@@ -24,10 +24,7 @@ import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.section.TopologySection;
 import org.estafette.training.config.setting.ConfigException;
 
-/**
- * The graph and the mixing weights of a run without a server, and whether training on them
- * converges.
- */
+/** The graph and mixing weights of a run without a server, and whether they let it converge. */
 public final class ConfiguredGraph {
   private ConfiguredGraph() {}
 
@@ -65,8 +62,8 @@ public final class ConfiguredGraph {
   }
 
   /**
-   * The graph of so many workers, who take its nodes in the order of their slots. It is empty if
-   * the kind has no graph of that size that suits the method, and for given edges, whose ends are
+   * The graph of {@code n} workers, who take its nodes in the order of their slots. Empty if the
+   * kind has no suitable graph of that size, or if the user lists the edges, which name fixed
    * slots.
    */
   static Optional<Graph> ofSize(RunConfig config, int n) {
@@ -84,7 +81,7 @@ public final class ConfiguredGraph {
     return config.topology().graph().name().equals("edges");
   }
 
-  /** Eigenvalues take n³ operations, so only a method with a limit on them gets the full check. */
+  /** Eigenvalues take n³ operations, so they are checked only for a method that bounds them. */
   private static boolean suits(RunConfig config, Graph graph) {
     GraphRequirements needs = ConfiguredPeers.provider(config).graphNeeds();
     return needs instanceof GraphRequirements.Averaging(double above) && above > -1

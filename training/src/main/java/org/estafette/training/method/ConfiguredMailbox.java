@@ -17,7 +17,7 @@ public final class ConfiguredMailbox {
   /** The key of a mailbox's section that names a class. */
   private static final String POLICY = "policy";
 
-  /** More would save little, and the first of them would wait longer for its answer. */
+  /** Merging more pushes would save little, and the first would wait longer for its answer. */
   private static final int MOST_MERGED = 16;
 
   private ConfiguredMailbox() {}
@@ -29,9 +29,7 @@ public final class ConfiguredMailbox {
         : ConfiguredMethods.mailboxOfRule(config);
   }
 
-  /**
-   * Whether a user's {@link Mailbox} for a server is named, which may keep any number of updates.
-   */
+  /** Whether the user names a server's {@link Mailbox}, which may keep any number of updates. */
   public static boolean hasOwnMethod(RunConfig config) {
     return config.mailbox().isA(Mailbox.class) && !config.mailbox().isOfPeers();
   }
@@ -63,7 +61,8 @@ public final class ConfiguredMailbox {
               + "; expected "
               + MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
     }
-    // The other method's name is also that of a queue, which suits only one pace of the workers.
+    // "relay" and "gossip" also name queues: one for synchronous workers, one for asynchronous
+    // ones. A strategy may name the other's queue only if it suits the workers' pace.
     if (config.withoutServer()
         && !name.equals(config.strategyKind().toString())
         && name.equals(ConfiguredPeers.asynchronous(config) ? "relay" : "gossip")) {
@@ -112,8 +111,9 @@ public final class ConfiguredMailbox {
   }
 
   /**
-   * A rule without a momentum period has its pushes merged too. A user's strategy or mailbox may
-   * count on single ones, and a simulated server gains no time by it.
+   * The most pushes that the queue merges. Pushes are merged even for a rule without a momentum
+   * period, except where a user's strategy or mailbox may expect single pushes, or the server is
+   * simulated and gains no time.
    */
   private static int period(RunConfig config) {
     int ofRule = ConfiguredMethods.mailboxPeriod(config);

@@ -91,10 +91,7 @@ public final class ConfiguredPeers {
         kind(config).values(config.peers().method(), provider(config)));
   }
 
-  /**
-   * The plan has no last round: the run ends when all workers together have used up the token
-   * budget.
-   */
+  /** The plan has no last round: the run ends when the workers have used up the token budget. */
   public static PeerPlan plan(RunConfig config, long run) {
     Pace pace = pace(config);
     int count = config.localSteps().count();
@@ -114,7 +111,7 @@ public final class ConfiguredPeers {
     return plan(config, 0).pace() == PeerPlan.Pace.ASYNCHRONOUS;
   }
 
-  /** How a worker that leaves hands in its work. */
+  /** How a worker that leaves hands over its work. */
   public static PeerLedger.HandOver handOver(RunConfig config) {
     return provider(config).sendsWholeModels()
         ? PeerLedger.HandOver.TO_NEIGHBOUR
@@ -138,7 +135,7 @@ public final class ConfiguredPeers {
     return provider(config).vectors(request(config, 0), maxNeighbours(config));
   }
 
-  /** Whether every round ends with the exact mean, so that no worker's update stays near it. */
+  /** Whether every round ends with the exact mean, so that each update reaches all workers. */
   public static boolean averagesExactly(RunConfig config) {
     return config.peers().method().name().equals("sweep");
   }

@@ -21,7 +21,7 @@ public final class PeerNotes {
     this.say = say;
   }
 
-  /** The first workers begin. A name in {@code topology.places} that is missing may be misspelt. */
+  /** Names the keys of {@code topology.places} that have not joined, as they may be misspelt. */
   public void started(IntPredicate isTaken) {
     List<String> places = config.topology().places();
     for (int place = 0; place < places.size(); place++) {
@@ -36,7 +36,7 @@ public final class PeerNotes {
     }
   }
 
-  /** Takes in the workers of a new graph, and returns the name of that graph. */
+  /** Reports if the live workers start or stop needing a repaired graph, and returns its name. */
   public String graphOf(Collection<PeerId> live) {
     String kind = config.topology().kind();
     if (live.isEmpty()) {
@@ -60,7 +60,7 @@ public final class PeerNotes {
     return repaired ? "repaired " + kind : ConfiguredGraph.name(config, live.size());
   }
 
-  /** Takes in a worker's round. Only the first that has timed out is named. */
+  /** Reports the first round of the run that times out. */
   public void round(PeerId worker, RoundReceipt receipt) {
     if (receipt.timedOut() && !timedOut) {
       timedOut = true;

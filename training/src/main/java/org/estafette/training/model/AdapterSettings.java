@@ -43,7 +43,7 @@ public final class AdapterSettings {
   private static final String TOKENS = "model.lora.tokens";
   private static final String CONFIG = "model.lora.config";
 
-  /** A line names so many tokens. */
+  /** The most tokens that a line of output names. */
   private static final int NAMED = 8;
 
   private final RunConfig config;
@@ -61,11 +61,7 @@ public final class AdapterSettings {
     this.notices = notices;
   }
 
-  /**
-   * The settings; none for a run without adapters.
-   *
-   * @throws ConfigException if {@code model.lora.tokens} cannot be followed
-   */
+  /** No settings without adapters. Refuses a {@code model.lora.tokens} that cannot be followed. */
   public static Settings of(RunConfig config, Dataset data, Consumer<Notice> notices) {
     ModelSection keys = config.model();
     if (keys.lora().isEmpty() || keys.init().isEmpty()) {

@@ -70,9 +70,7 @@ public final class ConfiguredModel implements AutoCloseable {
   private final @Nullable FrozenModel frozen;
 
   /**
-   * Describes the model. No weights are loaded.
-   *
-   * @throws IllegalArgumentException if the keys do not describe one
+   * Describes the model without loading weights. Wrong keys throw {@link IllegalArgumentException}.
    */
   public ConfiguredModel(
       RunConfig config,
@@ -205,7 +203,6 @@ public final class ConfiguredModel implements AutoCloseable {
     return create(device, limits(keys, length, recompute), Weights.INSPECTED);
   }
 
-  /** What it is made of. */
   public ModelSpec spec() {
     return spec;
   }

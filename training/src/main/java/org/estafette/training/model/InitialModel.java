@@ -227,20 +227,12 @@ public final class InitialModel {
     }
   }
 
-  /**
-   * Refuses a model other than the one that the run began with.
-   *
-   * @throws UncheckedIOException naming the file that differs
-   */
+  /** Throws an {@link UncheckedIOException} naming the file if the model is not the run's first. */
   static void checkModel(ModelSection m) {
     Uncheck.run(() -> FileDigests.parse(m.digest()).checkModel(HubModel.folder(Path.of(m.init()))));
   }
 
-  /**
-   * Refuses a tokenizer other than the one that the run began with.
-   *
-   * @throws UncheckedIOException naming the file that differs
-   */
+  /** As {@link #checkModel}, for the tokenizer. */
   static void checkTokenizer(RunConfig config) {
     Uncheck.run(() ->
         FileDigests.parse(config.model().digest())

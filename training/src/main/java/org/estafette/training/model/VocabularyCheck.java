@@ -25,11 +25,7 @@ import org.estafette.training.config.setting.ConfigException;
 public final class VocabularyCheck {
   private VocabularyCheck() {}
 
-  /**
-   * Reads the data only if the tokenizer has more tokens than the model.
-   *
-   * @throws ConfigException if the data has a token without a row
-   */
+  /** Refuses data with a token that has no row. Reads it only if the tokenizer has more tokens. */
   public static void check(RunConfig config, Dataset data, Consumer<Notice> notices) {
     String architecture = BaseSettings.architecture(config);
     if (architecture.isEmpty() || !config.model().kind().name().equals(PretrainedProvider.KIND)) {
@@ -70,9 +66,7 @@ public final class VocabularyCheck {
                 : "use the model's own tokenizer"));
   }
 
-  /**
-   * @throws ConfigException if a prompt has a token without a row
-   */
+  /** Refuses a prompt with a token that has no row. */
   public static void checkPrompt(int[] prompt, int rows, Tokenizer tokenizer) {
     List<Integer> lacking = IntStream.of(prompt).filter(t -> t >= rows).distinct().boxed().toList();
     if (!lacking.isEmpty()) {

@@ -13,7 +13,6 @@ public final class Activity {
 
   Activity() {}
 
-  /** Another activity begins. */
   public synchronized void set(String next) {
     word = next;
     viewer.accept(next);

@@ -8,11 +8,7 @@ final class DepartureReason {
 
   private DepartureReason() {}
 
-  /**
-   * The reason for an event.
-   *
-   * @param cause null if it is unknown
-   */
+  /** The reason as an event stores it. {@code cause} is null if it is unknown. */
   static String of(@Nullable String cause, long stepsLost) {
     return (cause == null ? "" : cause + "; ") + COST + stepsLost;
   }

@@ -28,9 +28,7 @@ final class DivergedRounds {
   /** It stays when the workers leave, since the end of the run asks for it too. */
   private String reason = "";
 
-  /**
-   * @param live the run's workers
-   */
+  /** {@code live} are the run's current workers. */
   void refused(double at, Decision.Refused r, Set<PeerId> live) {
     if (r.reason().badTraining() || r.reason() == Refusal.QUARANTINED) {
       firstAt = diverged.isEmpty() ? at : firstAt;

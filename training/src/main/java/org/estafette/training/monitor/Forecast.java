@@ -49,9 +49,7 @@ public final class Forecast {
   /** Of the newest validation, in the tokens of {@link ValidationWork}; 0 before the first. */
   private double validationRate;
 
-  /**
-   * @param isLocal whether a worker is on the machine that validates
-   */
+  /** {@code isLocal} tells whether a worker is on the machine that validates. */
   Forecast(Predicate<PeerId> isLocal) {
     this.isLocal = isLocal;
   }

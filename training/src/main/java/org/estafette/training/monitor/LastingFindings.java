@@ -98,7 +98,6 @@ public final class LastingFindings {
             .toList());
   }
 
-  /** All of them. */
   public List<Verdict.Finding> all() {
     if (faults != null) {
       takeFaults();

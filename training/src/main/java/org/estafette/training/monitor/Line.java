@@ -29,12 +29,10 @@ public record Line(
     this(bytesPerSecond, roundTrip, End.FREE, End.FREE, 1);
   }
 
-  /** The same line with these ends. */
   public Line between(End ofWorker, End ofCoordinator) {
     return new Line(bytesPerSecond, roundTrip, ofWorker, ofCoordinator, load);
   }
 
-  /** The same line with another load. */
   public Line withLoad(double other) {
     return new Line(bytesPerSecond, roundTrip, worker, coordinator, other);
   }

@@ -62,9 +62,7 @@ public final class LineAdvice {
   private String suspected = "";
   private double reviewedAt = Double.NEGATIVE_INFINITY;
 
-  /**
-   * @param parameters that travel in an exchange
-   */
+  /** {@code parameters} is the number that travel in an exchange. */
   public LineAdvice(
       long parameters, boolean withServer, Predicate<PeerId> isGuest, Consumer<String> say) {
     this.isGuest = isGuest;

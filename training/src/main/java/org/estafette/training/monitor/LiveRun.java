@@ -133,7 +133,6 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   // Updates.
 
-  /** Adds a line of the metrics. */
   @Override
   public synchronized void accept(Metric metric) {
     store(metric);
@@ -235,7 +234,6 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     return statistics.computeIfAbsent(worker, WorkerStatistics::new);
   }
 
-  /** A worker has registered. */
   public synchronized void registered(String worker, String key, String node, int incarnation) {
     statistics(worker).registered(key, node, incarnation);
     listed(worker);
@@ -318,12 +316,10 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     stalledAt = stalls ? monitor.shown().localSteps() : -1;
   }
 
-  /** A checkpoint has been written. */
   public synchronized void checkpoint(RunStatus.CheckpointStatus written) {
     checkpoint = written;
   }
 
-  /** The effective configuration has changed. */
   public synchronized void config(String effective) {
     config = effective;
   }
@@ -333,7 +329,6 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     verdict = result.warnings();
   }
 
-  /** The run has ended. */
   public synchronized void ended(String reason) {
     ended = reason;
   }

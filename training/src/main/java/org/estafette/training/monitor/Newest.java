@@ -13,9 +13,7 @@ public final class Newest<T> {
   private final int capacity;
   private final Consumer<T> dropped;
 
-  /**
-   * @param dropped receives the oldest element when it has to make room
-   */
+  /** {@code dropped} receives the oldest element when that has to make room. */
   public Newest(int capacity, Consumer<T> dropped) {
     this.capacity = capacity;
     this.dropped = dropped;

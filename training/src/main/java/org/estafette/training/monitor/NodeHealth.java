@@ -10,14 +10,9 @@ public interface NodeHealth {
    */
   List<Check> checks();
 
-  /**
-   * @param name of the check
-   * @param ok whether it passes
-   * @param detail what was seen and, if it fails, what to do
-   */
+  /** A check. Its detail says what was seen and, if the check fails, what to do. */
   record Check(String name, boolean ok, String detail) {}
 
-  /** Whether all checks pass. */
   default boolean ready() {
     return checks().stream().allMatch(Check::ok);
   }

@@ -19,9 +19,7 @@ final class OpenRounds {
   /** With overlap, a worker trains one round while the push of another is in flight. */
   private static final int ROUNDS_PER_WORKER = 2;
 
-  /**
-   * @param loss at which the round has arrived
-   */
+  /** A report, with the loss at which its round has arrived. */
   private record Report(UnpushedSteps steps, double loss) {
     UnpushedSteps shown() {
       return new UnpushedSteps(steps.steps(), steps.tokens(), loss, steps.at(), 0, steps.batches());

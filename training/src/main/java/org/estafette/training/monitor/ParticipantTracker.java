@@ -9,10 +9,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tracks which workers take part in a run, which have returned after a loss, and why others have
- * gone.
- */
+/** Tracks which workers take part, which have returned after a loss, and why others left. */
 final class ParticipantTracker {
   private final TreeSet<PeerId> live = new TreeSet<>();
   private final TreeSet<PeerId> seen = new TreeSet<>();

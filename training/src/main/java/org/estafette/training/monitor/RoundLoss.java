@@ -19,7 +19,6 @@ public final class RoundLoss {
     this.nanos = nanos;
   }
 
-  /** A round begins. */
   public void begin() {
     askedAt = nanos.getAsLong();
     sum = 0;
@@ -35,9 +34,7 @@ public final class RoundLoss {
     return due;
   }
 
-  /**
-   * @param loss NaN if the step has not told it
-   */
+  /** {@code loss} is NaN if the step has not reported it. */
   public void add(double loss, double weight) {
     complete &= !Double.isNaN(loss);
     if (!Double.isNaN(loss)) {

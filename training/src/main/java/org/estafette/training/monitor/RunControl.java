@@ -22,11 +22,7 @@ public interface RunControl {
   /** Writes a checkpoint and ends the run, as Ctrl+C does. */
   CompletionStage<Reply> stop(String by);
 
-  /**
-   * Releases a worker from quarantine: its next round is accepted.
-   *
-   * @param worker its slot, "worker-3"
-   */
+  /** Releases a worker, such as "worker-3", from quarantine: its next round is accepted. */
   CompletionStage<Reply> release(String worker, String by);
 
   /**
@@ -44,7 +40,6 @@ public interface RunControl {
    */
   CompletionStage<Reply> fault(String fault, String by);
 
-  /** The result of a command. */
   sealed interface Reply {
     /** What was done, or why not, as text. */
     String detail();

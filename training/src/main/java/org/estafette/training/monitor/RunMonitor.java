@@ -139,11 +139,7 @@ public final class RunMonitor {
         Map<String, Double> extras,
         @Nullable Rewarded rewarded) {}
 
-    /**
-     * The state of a run with rewards.
-     *
-     * @param heldOut the newest score; null before the first
-     */
+    /** The state of a run with rewards, with its newest score, which is null before the first. */
     public record Rewarded(int answersPerStep, @Nullable TaskScore heldOut) {
       /** The answers in so many whole batches. */
       long answers(double batches) {
@@ -276,10 +272,7 @@ public final class RunMonitor {
     }
   }
 
-  /**
-   * @param budgetTokens length of the run
-   * @param log receives the metrics
-   */
+  /** {@code budgetTokens} is the length of the run. */
   public RunMonitor(long budgetTokens, Consumer<Metric> log) {
     this.metrics = new MetricWriter(log);
     this.work = new WorkCounts(budgetTokens, machines);
@@ -396,7 +389,6 @@ public final class RunMonitor {
     return scripts;
   }
 
-  /** Changes the length of the run. */
   public void budget(long newTokens) {
     work.budget(newTokens);
     points.budgetChanged();
@@ -835,7 +827,6 @@ public final class RunMonitor {
     return workers;
   }
 
-  /** The moving averages of the training loss. */
   public TrainingLoss trainingLoss() {
     return trainingLoss;
   }
@@ -845,7 +836,6 @@ public final class RunMonitor {
     return untrainedReport;
   }
 
-  /** The workers' machines and links. */
   public WorkerMachines machines() {
     return machines;
   }
@@ -886,7 +876,6 @@ public final class RunMonitor {
     return machine != null && machine.local();
   }
 
-  /** What the run does besides training. */
   public Activity activity() {
     return activity;
   }
@@ -984,7 +973,6 @@ public final class RunMonitor {
     return diverged.reason();
   }
 
-  /** The current counts. */
   public Snapshot now() {
     return snapshot;
   }

@@ -6,7 +6,6 @@ import org.estafette.training.record.PreviousRun;
 
 /** Read access to an active run. Every method may be called from any thread. */
 public interface RunView {
-  /** The run's current status. */
   RunStatus status();
 
   /** Whether the loss is far above an earlier one, or no worker's rounds can be used any more. */
@@ -20,18 +19,10 @@ public interface RunView {
   /** Which participants exchange with each other now. */
   TopologyStatus topology();
 
-  /**
-   * The metrics so far.
-   *
-   * @param points maximum number of progress lines, at least 2
-   */
+  /** The metrics so far, thinned to at most {@code points} progress lines (2 or more). */
   MetricsHistory history(int points);
 
-  /**
-   * The previous run on the same data, if there is one. May read files.
-   *
-   * @param points maximum number of progress points, at least 2
-   */
+  /** The previous run on the same data, if any, thinned as {@link #history} is. May read files. */
   PreviousRun previous(int points);
 
   /** The newest 1000 injected faults, in the order in which they began. */

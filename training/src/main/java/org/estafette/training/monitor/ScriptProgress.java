@@ -46,7 +46,7 @@ public final class ScriptProgress {
     return findings;
   }
 
-  /** Sets those findings, at the end of the run. */
+  /** Sets the findings for the verdict, at the end of the run. */
   public void judged(List<Verdict.Finding> all) {
     findings = List.copyOf(all);
   }

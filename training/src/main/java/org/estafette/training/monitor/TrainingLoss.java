@@ -65,9 +65,7 @@ public final class TrainingLoss {
     }
   }
 
-  /**
-   * @param trainedOn a version of the model that the round began with, or an earlier one
-   */
+  /** {@code trainedOn} is the version that the round began with, or an earlier one. */
   private void record(PeerId worker, long round, RoundReport report, long trainedOn) {
     long budgetTokens = work.budgetTokens();
     double last = openRounds.finalLoss(worker, round, report, budgetTokens);

@@ -34,7 +34,6 @@ public record Validation(
     @Nullable Trend trend,
     Map<String, Double> bySource) {
 
-  /** The same with the loss on each source. */
   public Validation withSources(Map<String, Double> losses) {
     return new Validation(
         score, sample, question, fineTune, extras, heldOut, answers, trend, losses);
@@ -49,13 +48,11 @@ public record Validation(
     this(score, sample, question, fineTune, Map.of(), null, List.of(), null, Map.of());
   }
 
-  /** The same with the figures of an extension. */
   public Validation withExtras(Map<String, Double> figures) {
     return new Validation(
         score, sample, question, fineTune, figures, heldOut, answers, trend, bySource);
   }
 
-  /** The same with a comparison. */
   public Validation with(Trend compared) {
     return new Validation(
         score, sample, question, fineTune, extras, heldOut, answers, compared, bySource);

@@ -38,7 +38,6 @@ public final class WorkCounts {
     this.machines = machines;
   }
 
-  /** Changes the length of the run. */
   void budget(long newTokens) {
     budgetTokens = newTokens;
     plannedTokens = newTokens;

@@ -75,7 +75,6 @@ public final class WorkGaps {
     savedSteps = OptionalLong.of(steps);
   }
 
-  /** See {@link #saved}; empty before the end. */
   public synchronized OptionalLong savedSteps() {
     return savedSteps;
   }

@@ -20,7 +20,6 @@ public final class WorkerMachines {
 
   WorkerMachines() {}
 
-  /** A worker has registered from that machine. */
   public synchronized void registered(PeerId worker, WorkerMachine machine) {
     machines.put(worker, machine);
   }

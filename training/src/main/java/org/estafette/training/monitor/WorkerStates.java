@@ -16,9 +16,7 @@ public final class WorkerStates {
   private final MetricWriter metrics;
   private final Newest<PeerId> departed;
 
-  /**
-   * @param forget is told of a worker that left so long ago that nothing is kept about it
-   */
+  /** {@code forget} is told of a worker that left so long ago that nothing is kept about it. */
   WorkerStates(
       ParticipantTracker participants,
       WorkerMachines machines,
@@ -32,11 +30,7 @@ public final class WorkerStates {
     this.departed = new Newest<>(Newest.DEPARTED, forget);
   }
 
-  /**
-   * Sets the cause of a departure that is about to be reported.
-   *
-   * @param orderly whether the worker left on purpose
-   */
+  /** Sets the cause of a departure that is about to be reported, and whether it was on purpose. */
   public void departs(PeerId worker, String cause, boolean orderly) {
     participants.departs(worker, cause, orderly);
     // No decision follows for a worker that never asked for a round, yet it must be forgotten too.

@@ -7,7 +7,6 @@ public interface Choice {
   /** What it needs and offers. */
   Terms terms();
 
-  /** Whether its terms list that offer. */
   default boolean offers(Capability capability) {
     return terms().offers().contains(capability);
   }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param model null until it is described
  */
 public record Facts(Set<Circumstance> circumstances, @Nullable Data data, @Nullable Model model) {
-  /** Nothing is known. */
   public static final Facts NONE = new Facts(Set.of(), null, null);
 
   /**
@@ -46,12 +45,10 @@ public record Facts(Set<Circumstance> circumstances, @Nullable Data data, @Nulla
     return new Facts(Set.copyOf(all), data, model);
   }
 
-  /** These facts, and those of the data. */
   public Facts with(Data known) {
     return new Facts(circumstances, known, model);
   }
 
-  /** These facts, and those of the model. */
   public Facts with(Model known) {
     return new Facts(circumstances, data, known);
   }

@@ -18,11 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Planner {
   private Planner() {}
 
-  /**
-   * The plan of a run.
-   *
-   * @throws ConfigException with the reasons, if there is none
-   */
+  /** The plan of a run, or a {@link ConfigException} with the reasons why there is none. */
   public static RunPlan plan(RunConfig config, Facts facts) {
     RunPlan draft = draft(config, facts);
     List<PlanRefusal> refusals = refusals(draft);

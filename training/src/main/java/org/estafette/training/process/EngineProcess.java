@@ -75,11 +75,7 @@ public final class EngineProcess implements AutoCloseable {
     }
   }
 
-  /**
-   * The message with which it begins; the first call waits for it.
-   *
-   * @throws ProcessFailure if it ends first
-   */
+  /** Waits for the process's first message; a {@link ProcessFailure} if it ends before that. */
   public JsonNode greeting() {
     if (greeting == null) {
       // Like a download, this may happen in any command, whose output must stay clean.
@@ -159,11 +155,7 @@ public final class EngineProcess implements AutoCloseable {
     return giveUp(Objects.requireNonNullElse(cause.getMessage(), "closed its connection"));
   }
 
-  /**
-   * Ends it after a fault. The file with its output stays.
-   *
-   * @param what has happened, unless it has exited
-   */
+  /** Ends the process, but keeps its output. {@code what} has happened, unless it has exited. */
   public ProcessFailure giveUp(String what) {
     ProcessFailure lost =
         PlainCause.attach(starting.process().failure(what, () -> worked), name + " has failed");

@@ -57,11 +57,7 @@ record JoinRequest(
   /** A tensor that the process can exchange. */
   record Tensor(String name, List<Integer> shape, Need need) {}
 
-  /**
-   * Reads the message.
-   *
-   * @throws IllegalArgumentException if it violates the protocol
-   */
+  /** Throws an {@link IllegalArgumentException} if the message violates the protocol. */
   static JoinRequest read(JsonNode message) {
     int version = message.path("join").asInt();
     if (version != VERSION) {

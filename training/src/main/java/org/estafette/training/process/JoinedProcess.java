@@ -37,11 +37,7 @@ final class JoinedProcess implements AutoCloseable {
   private long firstRoundAt;
   private long endSeconds = END_SECONDS;
 
-  /**
-   * Reads the process's first message.
-   *
-   * @throws ProcessFailure if it violates the protocol
-   */
+  /** Reads the first message, and throws a {@link ProcessFailure} if it violates the protocol. */
   JoinedProcess(TrainingProcess process, ProcessLink link) {
     this.process = process;
     this.link = link;
@@ -177,11 +173,7 @@ final class JoinedProcess implements AutoCloseable {
     return process.failedByItself();
   }
 
-  /**
-   * Asks the process to exit, and waits.
-   *
-   * @throws ProcessFailure if its exit status is not 0
-   */
+  /** Asks the process to exit and waits. A status other than 0 is a {@link ProcessFailure}. */
   void awaitExit() {
     requestExit();
     if (process.failsWithin(endSeconds)) {

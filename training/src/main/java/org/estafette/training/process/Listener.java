@@ -40,11 +40,7 @@ interface Listener extends AutoCloseable {
   /** The value of {@code ESTAFETTE_SOCKET}. It may hold a secret. */
   String address();
 
-  /**
-   * Waits for the process.
-   *
-   * @throws IOException if this is closed first
-   */
+  /** Waits for the process, or throws an {@link IOException} if this listener is closed first. */
   SocketChannel accept() throws IOException;
 
   @Override

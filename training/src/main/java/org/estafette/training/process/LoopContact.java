@@ -18,11 +18,7 @@ public interface LoopContact {
         }
       };
 
-  /**
-   * Where the run has put a worker.
-   *
-   * @param steps that the workers in that slot have taken before
-   */
+  /** A worker's slot, and the steps that the workers in that slot have taken before. */
   record Place(int slot, long steps) {}
 
   /** Empty unless the run follows the loops. */

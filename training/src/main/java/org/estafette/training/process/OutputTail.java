@@ -18,11 +18,7 @@ public record OutputTail(String reason, boolean hung, List<String> lines) {
   private static final int BYTES = 16384;
   private static final int LINES = 12;
 
-  /**
-   * Reads the end of the output file.
-   *
-   * @param startOffset length of the file when the process was started
-   */
+  /** Reads the end of the output file, in which this process began at {@code startOffset}. */
   static OutputTail of(Path output, long startOffset) {
     return of(RankOutput.ofFailedRank(read(output, startOffset)));
   }

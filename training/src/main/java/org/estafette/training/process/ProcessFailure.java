@@ -28,11 +28,7 @@ public final class ProcessFailure extends RuntimeException {
     this.retries = retries;
   }
 
-  /**
-   * The process was lost.
-   *
-   * @param worked whether it had done enough to be worth replacing again and again
-   */
+  /** A lost process. {@code worked} is whether it had done enough to be worth replacing again. */
   static ProcessFailure lost(String message, boolean worked) {
     return new ProcessFailure(message, worked ? Kind.LOST_AFTER_WORK : Kind.LOST, RETRIES);
   }

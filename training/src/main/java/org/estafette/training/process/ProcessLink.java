@@ -51,11 +51,7 @@ final class ProcessLink implements AutoCloseable {
         Double.POSITIVE_INFINITY);
   }
 
-  /**
-   * Sends bytes that a message has announced.
-   *
-   * @param seconds for which the process may take none
-   */
+  /** Sends the bytes that a message has announced. The process may stall for that many seconds. */
   void send(MemorySegment bytes, double seconds) throws IOException {
     for (long at = 0; at < bytes.byteSize(); at += PIECE) {
       write(bytes.asSlice(at, Math.min(PIECE, bytes.byteSize() - at)).asByteBuffer(), seconds);

@@ -606,11 +606,7 @@ public final class ProcessTrainer implements LocalTrainer {
     process.ask("add", in(changed, READ));
   }
 
-  /**
-   * Evaluates parameters on the process's validation data.
-   *
-   * @return null if it has none
-   */
+  /** Evaluates parameters on the process's validation data; null if it has none. */
   @Override
   public @Nullable Score evaluate(FlatVector parameters) {
     if (exiting() || (!evaluates && !last)) {

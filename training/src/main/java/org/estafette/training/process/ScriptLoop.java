@@ -75,11 +75,7 @@ public record ScriptLoop(
     parts = Math.clamp(parts, 0, Loop.UNITS);
   }
 
-  /**
-   * Reads the field {@code loop} of a process's message.
-   *
-   * @throws IllegalArgumentException if it names no known kind
-   */
+  /** Reads a message's field {@code loop}, or throws {@link IllegalArgumentException}. */
   static ScriptLoop read(JsonNode loop) {
     Map<String, String> tensors = new TreeMap<>();
     loop.path("tensors").properties().forEach(e -> tensors.put(e.getKey(), e.getValue().asText()));

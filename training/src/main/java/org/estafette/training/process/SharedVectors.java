@@ -45,12 +45,7 @@ final class SharedVectors implements AutoCloseable {
     }
   }
 
-  /**
-   * Creates vectors of zeros.
-   *
-   * @param length elements of each
-   * @throws ProcessFailure if there is too little shared memory
-   */
+  /** Creates zero vectors of that length; a {@link ProcessFailure} if shared memory is short. */
   static SharedVectors create(long length) {
     long stride = (length * Float.BYTES + PAGE - 1) / PAGE * PAGE;
     // A tmpfs that fills up later would kill both processes with SIGBUS.

@@ -17,11 +17,7 @@ final class VectorParts {
   /** Elements {@code begin} … {@code end − 1}. */
   private record Extent(long begin, long end) {}
 
-  /**
-   * A range of consecutive tensors.
-   *
-   * @param command fields that name them in a command
-   */
+  /** A range of consecutive tensors, with the fields that name it in a command. */
   record Part(Map<String, Integer> command, List<Extent> extents) {
     /** The memory of these tensors in a vector, with the padding after them. */
     List<Float32Vector> of(Float32Vector vector) {

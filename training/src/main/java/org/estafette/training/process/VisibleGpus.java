@@ -27,11 +27,7 @@ record VisibleGpus(String kind, Map<String, String> environment) {
     return limit().map(variable -> cards(variable).size());
   }
 
-  /**
-   * The variables with which a child sees only one of them.
-   *
-   * @throws ConfigException if there are not so many
-   */
+  /** The variables with which a child sees only that GPU. A missing GPU is refused. */
   Map<String, String> only(int index) {
     if (count().filter(count -> index >= count).isPresent()) {
       throw notVisible(index, limit().orElseThrow());

@@ -33,11 +33,7 @@ public final class EnginePython {
   private static volatile BiPredicate<String, Boolean> offer = (_, _) -> false;
   private static volatile Map<String, String> variables = System.getenv();
 
-  /**
-   * The result of a search.
-   *
-   * @param seen all that were looked at, in the order of the search
-   */
+  /** All Pythons that a search has looked at, in its order. */
   public record Found(List<Interpreter> seen) {
     /** Those that have the libraries, with untested versions last. */
     public List<Interpreter> usable() {

@@ -16,11 +16,7 @@ public final class Gpus {
 
   private Gpus() {}
 
-  /**
-   * Takes these for the machine's.
-   *
-   * @param gpus null to look again
-   */
+  /** Lets tests set this machine's GPUs; after null, they are looked for again. */
   static synchronized void assume(@Nullable List<Gpu> gpus) {
     found = gpus;
   }

@@ -61,9 +61,7 @@ record InstallSteps(Path folder, Map<String, String> environment) {
         .anyMatch(word -> word.startsWith(environment));
   }
 
-  /**
-   * @param meanwhile is called every two seconds
-   */
+  /** Runs a program, and calls {@code meanwhile} every two seconds. */
   void run(List<String> command, Runnable meanwhile) throws IOException {
     Path log = folder.resolve("log");
     ProcessBuilder builder =

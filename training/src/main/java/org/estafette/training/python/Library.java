@@ -22,11 +22,7 @@ record Library(String name, String least, String below) {
     return name + ">=" + least + (below.isEmpty() ? "" : ",<" + below);
   }
 
-  /**
-   * What is wrong with a version; empty if it is supported.
-   *
-   * @param version null if the library is missing
-   */
+  /** What is wrong with a version (null for a missing library); empty if it is supported. */
   Optional<String> objection(@Nullable String version) {
     if (version == null) {
       return Optional.of("no " + name);

@@ -81,7 +81,6 @@ public enum TorchBuild {
     };
   }
 
-  /** Its name for users. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -140,9 +140,7 @@ record Uv(Path program, EngineFolder folder, Platform platform) {
     return List.of(program.toString(), "venv", "--no-project", kind, "--python", version, target);
   }
 
-  /**
-   * @param constraints a file in the working folder, since uv splits this option at spaces
-   */
+  /** {@code constraints} is a file in the working folder, since uv splits this option at spaces. */
   List<String> install(BuildChoice choice, Path python, String constraints) {
     List<String> command = new ArrayList<>(List.of(program.toString(), "pip", "install"));
     command.addAll(List.of("--python", python.toString(), "--constraints", constraints));

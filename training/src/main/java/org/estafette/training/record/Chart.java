@@ -4,11 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A chart of a {@link ChartPage}.
- *
- * @param at the values of x, in ascending order
- */
+/** A chart of a {@link ChartPage}. {@code at} has the values of x, in ascending order. */
 public record Chart(Axis x, Axis y, List<Double> at, List<Series> series) {
   /**
    * An axis.

@@ -36,7 +36,6 @@ public final class ChartPage {
     body.raw("</div></header><main><div class=grid>");
   }
 
-  /** Adds a table. */
   public void table(
       String name, String about, List<String> heads, List<List<String>> rows, Width width) {
     card(name, about, width);
@@ -44,7 +43,6 @@ public final class ChartPage {
     body.raw("</section>");
   }
 
-  /** Adds a chart. */
   public void chart(String name, String about, Chart chart, Width width) {
     card(name, about, width);
     body.raw("<div class=chart data-figure=" + charts.size() + "></div></section>");
@@ -57,7 +55,6 @@ public final class ChartPage {
     body.raw(ChartImage.svg(about, chart)).raw("</section>");
   }
 
-  /** The whole page. */
   public String html() {
     return Report.page(
         title,

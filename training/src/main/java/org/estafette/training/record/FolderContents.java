@@ -22,16 +22,10 @@ public record FolderContents(
     @Nullable Summary summary,
     List<Metric> metrics,
     long omittedEvents) {
-  /** Copies the list. */
   public FolderContents {
     metrics = List.copyOf(metrics);
   }
 
-  /**
-   * Reads a run folder.
-   *
-   * @throws IOException if one of its files cannot be read
-   */
   public static FolderContents load(RunFolder folder) throws IOException {
     MetricsDigest digest = MetricsDigest.of(folder.metrics());
     return new FolderContents(
@@ -49,12 +43,10 @@ public record FolderContents(
             && folder.metrics().toFile().lastModified() > folder.summary().toFile().lastModified());
   }
 
-  /** The progress points. */
   public Stream<Metric.ProgressPoint> progress() {
     return only(Metric.ProgressPoint.class);
   }
 
-  /** The pushes. */
   public Stream<Metric.PushRecord> pushes() {
     return only(Metric.PushRecord.class);
   }

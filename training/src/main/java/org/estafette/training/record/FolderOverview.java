@@ -63,7 +63,6 @@ public record FolderOverview(
     Map<String, String> settings,
     @Nullable String problem) {
 
-  /** Whether a run is running or how it ended. */
   public enum State {
     /** The run is active on this machine. */
     RUNNING,

@@ -87,7 +87,6 @@ public sealed interface Metric {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long unpushedTokens,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long validatedTokens)
       implements Metric {
-    /** Copies the extras. */
     public ProgressPoint {
       extras = Extras.copyOf(extras);
       extras = exchanges == null ? extras : Extras.copyOf(Retraction.withoutServer(extras));
@@ -344,13 +343,7 @@ public sealed interface Metric {
     }
   }
 
-  /**
-   * An event of the whole run, or a command to it.
-   *
-   * @param seconds when it happened
-   * @param kind of the event
-   * @param text details and reason
-   */
+  /** An event of the whole run, or a command to it. The text has the details and the reason. */
   record RunEvent(double seconds, RunKind kind, String text) implements Metric {
 
     /** Its kind and its text, unless that begins with the kind, as "paused by ada" does. */
@@ -380,17 +373,11 @@ public sealed interface Metric {
       long met)
       implements Metric {}
 
-  /** Events of a run. */
   enum RunKind {
-    /** A user paused the run. */
     PAUSED,
-    /** The run was resumed. */
     RESUMED,
-    /** A checkpoint was written. */
     CHECKPOINT,
-    /** A checkpoint could not be written. */
     CHECKPOINT_FAILED,
-    /** Configuration keys were changed. */
     CHANGED,
     /** The run is stopping and accepts no more updates. */
     STOPPING,
@@ -406,7 +393,6 @@ public sealed interface Metric {
     }
   }
 
-  /** Outcomes of a push. */
   enum PushStatus {
     /** Applied on its own. */
     ACCEPTED,
@@ -422,9 +408,7 @@ public sealed interface Metric {
     }
   }
 
-  /** Events of a worker. */
   enum Kind {
-    /** The worker joined the run. */
     JOINED,
     /** The worker left gracefully. */
     LEFT,
@@ -434,7 +418,6 @@ public sealed interface Metric {
     RESTARTED,
     /** The worker was quarantined: all its pushes are refused. */
     QUARANTINED,
-    /** The worker was released from quarantine. */
     RELEASED,
     /** The worker was marked as an outlier; its pushes are still applied. */
     OUTLIER,

@@ -16,7 +16,6 @@ public record MetricsDigest(List<Metric> lines, long omittedEvents) {
   /** Reading less than this takes no longer than reading a saved digest. */
   private static final long WORTH_SAVING = 16_000_000;
 
-  /** Copies the list. */
   public MetricsDigest {
     lines = List.copyOf(lines);
   }
@@ -35,7 +34,6 @@ public record MetricsDigest(List<Metric> lines, long omittedEvents) {
     return read(log, seconds).lines().stream().filter(line -> line.seconds() <= seconds).toList();
   }
 
-  /** Its progress points. */
   List<Metric.ProgressPoint> progress() {
     return lines.stream()
         .filter(Metric.ProgressPoint.class::isInstance)

@@ -29,11 +29,7 @@ public final class MetricsLog implements AutoCloseable {
     this.channel = channel;
   }
 
-  /**
-   * Opens a log for appending, or creates it. An incomplete last line is removed.
-   *
-   * @throws IOException if the file cannot be written
-   */
+  /** Opens a log for appending, or creates it. An incomplete last line is removed. */
   public static MetricsLog open(Path file) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
@@ -46,11 +42,7 @@ public final class MetricsLog implements AutoCloseable {
         file, FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND));
   }
 
-  /**
-   * Adds a line, and returns its bytes.
-   *
-   * @throws UncheckedIOException if it cannot be written, for example because the disk is full
-   */
+  /** Adds a line and returns its bytes. A failed write is an {@link UncheckedIOException}. */
   public synchronized int append(Metric metric) {
     try {
       ByteBuffer line =
@@ -65,11 +57,7 @@ public final class MetricsLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits until all lines are on disk.
-   *
-   * @throws IOException if that fails
-   */
+  /** Waits until all lines are on disk. */
   public synchronized void sync() throws IOException {
     channel.force(false);
   }

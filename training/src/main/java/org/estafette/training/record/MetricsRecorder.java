@@ -158,11 +158,7 @@ public final class MetricsRecorder implements Consumer<Metric>, AutoCloseable {
     };
   }
 
-  /**
-   * Writes the last sums and counts of a run that has ended, and waits until all is on disk.
-   *
-   * @throws IOException if that fails
-   */
+  /** Writes the last sums and counts of a run that has ended, and waits until all is on disk. */
   public synchronized void finish() throws IOException {
     writeSums(newest);
     leftOut.forEach((kind, count) -> log.append(note(newest, kind, count)));

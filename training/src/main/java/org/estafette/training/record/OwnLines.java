@@ -23,9 +23,7 @@ final class OwnLines {
   private long tokens = Long.MAX_VALUE;
   private double nextPoint = ALL;
 
-  /**
-   * @param until the time of a checkpoint from which the run is about to go on, or {@link #ALL}
-   */
+  /** {@code until} is the time of the checkpoint that the run will resume from, or {@link #ALL}. */
   OwnLines(double until) {
     this.until = until;
   }

@@ -14,14 +14,8 @@ import java.util.List;
 import org.estafette.platform.Folders;
 import org.estafette.training.config.ConfigReader;
 
-/**
- * An earlier run whose loss curve serves as a baseline.
- *
- * @param name of its folder; empty if there is none
- * @param progress its progress points in order
- */
+/** An earlier run whose loss curve is a baseline, by its folder's name; empty if there is none. */
 public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
-  /** No previous run. */
   public static final PreviousRun NONE = new PreviousRun("", List.of());
 
   /** Keeps the search fast in a folder with thousands of runs. */

@@ -44,11 +44,7 @@ public final class Report {
     this.folder = folder;
   }
 
-  /**
-   * Writes a run's report, with links to its files and the previous run's curve as a baseline.
-   *
-   * @throws IOException if the folder cannot be read or the report cannot be written
-   */
+  /** Writes a run's report, with links to its files and the previous run's curve as a baseline. */
   public static void write(Path file, RunFolder folder) throws IOException {
     Path from = file.toAbsolutePath().normalize().getParent();
     Path to = folder.path().toAbsolutePath().normalize();
@@ -62,20 +58,12 @@ public final class Report {
         new Report(List.of(FolderContents.load(folder)), PreviousRun.of(folder), link).html());
   }
 
-  /**
-   * Writes a report on one or several runs.
-   *
-   * @throws IOException if it cannot be written
-   */
+  /** Writes a report on one or several runs. */
   public static void write(Path file, List<FolderContents> runs) throws IOException {
     RunFolder.replace(file, html(runs));
   }
 
-  /**
-   * The HTML of a report on one or several runs.
-   *
-   * @throws IllegalArgumentException if there is no run
-   */
+  /** The HTML of a report. No run at all is an {@link IllegalArgumentException}. */
   static String html(List<FolderContents> runs) {
     if (runs.isEmpty()) {
       throw new IllegalArgumentException("runs=0 (expected at least one)");

@@ -103,11 +103,7 @@ record ReportData(
    */
   record Bin(long from, long to, long count, boolean rest) {}
 
-  /**
-   * The data of one run with its timeline, or only the curves of several runs.
-   *
-   * @param previous the baseline for a single run
-   */
+  /** One run with its timeline and the previous run as a baseline, or the curves of several. */
   static ReportData of(List<FolderContents> runs, PreviousRun previous) {
     List<Curves> curves = runs.stream().map(ReportData::curves).toList();
     if (runs.size() != 1) {

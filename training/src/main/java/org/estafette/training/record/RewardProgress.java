@@ -22,7 +22,6 @@ public record RewardProgress(
     samples = Objects.requireNonNullElse(samples, List.of());
   }
 
-  /** The same with that score. */
   public RewardProgress with(@Nullable TaskScore score) {
     return new RewardProgress(answers, score, samples);
   }

@@ -22,8 +22,6 @@ import org.estafette.training.record.summary.Summary;
 /**
  * The folder of a run: {@code config.conf}, {@code metrics.jsonl}, {@code summary.json}, {@code
  * report.html}, {@code checkpoints/}, {@code logs/}. Only its owner can read it.
- *
- * @param path of the folder
  */
 public record RunFolder(Path path) {
   /** The name of the folder that holds a fine-tune's best checkpoint. */
@@ -77,11 +75,7 @@ public record RunFolder(Path path) {
     }
   }
 
-  /**
-   * Creates a run folder at exactly this path.
-   *
-   * @throws IOException if it cannot be created, or something else exists there
-   */
+  /** Creates a run folder at exactly this path, and fails if something else exists there. */
   public static RunFolder createAt(Path path) throws IOException {
     if (Files.exists(path)) {
       if (!Files.isDirectory(path)) {
@@ -105,11 +99,7 @@ public record RunFolder(Path path) {
     return folder.withSubfolders();
   }
 
-  /**
-   * Opens an existing run folder.
-   *
-   * @throws IOException if there is none
-   */
+  /** Opens a run folder, or throws an {@link IOException} if there is none. */
   public static RunFolder open(Path path) throws IOException {
     RunFolder folder = new RunFolder(path);
     if (!Files.isRegularFile(folder.config()) && !Files.isRegularFile(folder.metrics())) {
@@ -124,7 +114,6 @@ public record RunFolder(Path path) {
     return new RunFolder(checkpoint.toAbsolutePath().resolve("../..").normalize());
   }
 
-  /** The folder's name. */
   public String name() {
     return DataPaths.fileName(path);
   }
@@ -134,7 +123,6 @@ public record RunFolder(Path path) {
     return path.resolve("config.conf");
   }
 
-  /** The metrics, see {@link MetricsLog}. */
   public Path metrics() {
     return path.resolve("metrics.jsonl");
   }
@@ -144,12 +132,10 @@ public record RunFolder(Path path) {
     return path.resolve("summary.json");
   }
 
-  /** The report, see {@link Report}. */
   public Path report() {
     return path.resolve("report.html");
   }
 
-  /** Folder of the checkpoints. */
   public Path checkpoints() {
     return path.resolve("checkpoints");
   }
@@ -159,7 +145,6 @@ public record RunFolder(Path path) {
     return path.resolve(BEST);
   }
 
-  /** Folder of the logs. */
   public Path logs() {
     return path.resolve("logs");
   }
@@ -173,20 +158,12 @@ public record RunFolder(Path path) {
     return FolderFormat.text(Files.readString(config()), config());
   }
 
-  /**
-   * Saves the effective configuration.
-   *
-   * @throws IOException if that fails; the previous file is unchanged then
-   */
+  /** Saves the effective configuration. If that fails, the previous file is unchanged. */
   public void writeConfig(String hocon) throws IOException {
     replace(config(), hocon);
   }
 
-  /**
-   * Saves the summary.
-   *
-   * @throws IOException if that fails; the previous file is unchanged then
-   */
+  /** Saves the summary. If that fails, the previous file is unchanged. */
   public void writeSummary(Summary summary) throws IOException {
     replace(summary(), summary.toJson() + "\n");
   }
@@ -196,7 +173,6 @@ public record RunFolder(Path path) {
     replace(file, temporary -> Files.writeString(temporary, content));
   }
 
-  /** Writes a file. */
   @FunctionalInterface
   public interface Content {
     void writeTo(Path file) throws IOException;

@@ -13,11 +13,7 @@ public final class ShareText {
 
   private ShareText() {}
 
-  /**
-   * A line for each machine, and one for all together.
-   *
-   * @param whole what the shares are of, such as "the answers"
-   */
+  /** A line for each machine's share of the {@code whole}, such as "the answers", and a total. */
   public static String lines(AnswerShares shares, String whole) {
     List<AnswerShares.Machine> listed = shares.machines().stream().limit(LISTED).toList();
     int width = listed.stream().mapToInt(m -> m.name().length()).max().orElse(0);

@@ -59,9 +59,7 @@ final class LocalGrader implements Grader {
   private long failedAnswers;
   private long printed;
 
-  /**
-   * @param progress is told the step before its answers are judged
-   */
+  /** {@code progress} is told the step before its answers are judged. */
   LocalGrader(
       Problems problems,
       Rewards rewards,

@@ -59,9 +59,7 @@ public final class RunRewards implements RewardTask {
 
   private final Map<Integer, Grader> connected = new ConcurrentHashMap<>();
 
-  /**
-   * @throws ConfigException if the rewards cannot work with this data, or on this machine
-   */
+  /** Throws {@link ConfigException} if the rewards cannot work with this data or machine. */
   public RunRewards(
       RunPlan plan,
       SettledData data,

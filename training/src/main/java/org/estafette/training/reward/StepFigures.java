@@ -16,14 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /** What a step reports on its answers. A figure without a value is left out. */
 final class StepFigures {
-  /** Of a score in the name of its figure, which leaves room for a number. */
+  /** The most characters of a score within a figure's name, which leaves room for a number. */
   private static final int CHARACTERS = 30;
 
   private StepFigures() {}
 
-  /**
-   * @param lowest values so far, by figure; it is updated
-   */
+  /** Updates {@code lowest}, which has the lowest value so far of each figure. */
   static Map<String, Double> of(
       List<SampledGroup> sent, List<Group> groups, Grades grades, Map<String, Double> lowest) {
     List<Completion> answers = groups.stream().flatMap(group -> group.answers().stream()).toList();

@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.estafette.notice.Notice;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Processors;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.torch.TorchDevices;
 import org.estafette.training.engine.torch.TorchSearch;
@@ -34,9 +35,7 @@ record ChosenEngine(
     private final @Nullable TorchSearch torch;
     private @Nullable WorkerDevices devices;
 
-    /**
-     * @throws ConfigException if a device that the user has named is missing
-     */
+    /** Throws a {@link ConfigException} if a device that the user has named is missing. */
     Search(RunPlan plan, Consumer<Notice> notices) {
       this.config = plan.config();
       this.notices = notices;
@@ -50,12 +49,11 @@ record ChosenEngine(
       if (!choice.reason().isEmpty()) {
         notices.accept(Notice.note("the built-in engine is used, because " + choice.reason()));
       }
-      // Programs may use GPUs that we cannot open.
+      // A training script may name a GPU that the built-in engine cannot open.
       boolean programs = EngineKind.of(config) == EngineKind.SCRIPT;
       this.devices = WorkerDevices.open(programs ? Processors.CPU : config.device(), notices);
     }
 
-    /** Whether only PyTorch will do. */
     boolean requiresTorch() {
       return choice.want() == EngineChoice.Want.REQUIRED;
     }
@@ -70,7 +68,7 @@ record ChosenEngine(
         devices = null;
         return builtIn;
       }
-      // Whether this machine can do without is known only when its workers are.
+      // A missing PyTorch is no error yet: a coordinator without workers does not need it.
       String missing = requiresTorch() ? torch.whyMissing().orElse("") : "";
       TorchDevices found = missing.isEmpty() ? torch.devices(several).orElse(null) : null;
       WorkerDevices own =
@@ -91,7 +89,6 @@ record ChosenEngine(
     }
   }
 
-  /** Whether the plan's engine is PyTorch. */
   boolean isTorch() {
     return torch != null || !missing.isEmpty();
   }
@@ -101,7 +98,7 @@ record ChosenEngine(
     return torch == null ? devices.count() : torch.count();
   }
 
-  /** Its first device, for a sentence that says where a run computes instead. */
+  /** The first device, as named in "so the run computes on …". */
   String describe() {
     String name = torch == null ? devices.of(0).name() : torch.names();
     if (name.equals("cpu")) {
@@ -110,7 +107,7 @@ record ChosenEngine(
     return torch == null ? name + " with the built-in engine" : name;
   }
 
-  /** With the outcome of the search, so that child processes do not repeat it. */
+  /** Adds the outcome of the search to the settings, so that child processes do not repeat it. */
   RunConfig settle(RunConfig config) {
     if (torch != null) {
       return config.with(

@@ -20,7 +20,6 @@ final class CustomExchange extends CentralExchange {
     this.config = setup.config();
   }
 
-  /** The user's own strategy. */
   static Strategy strategy(RunConfig config) {
     return UserClasses.instantiate(
         config.ownStrategy().className(), Strategy.class, "strategy", "async, sync, relay, gossip");

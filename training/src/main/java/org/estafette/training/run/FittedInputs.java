@@ -29,9 +29,7 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
   /** Opens the inputs. It may be called several times, so it should give each notice once. */
   @FunctionalInterface
   public interface Opener {
-    /**
-     * @param device to be applied to the configuration, whenever that is read
-     */
+    /** {@code device} must be applied to the configuration whenever that is read. */
     RunInputs open(UnaryOperator<RunConfig> device) throws UnreadableDataException;
   }
 
@@ -44,7 +42,7 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
     return onBestDevice(orWithoutOverlap(opener, placement, remote), placement, remote);
   }
 
-  /** Synchronous rounds rather do without overlap than without a machine, or its best device. */
+  /** If memory is short, a synchronous run gives up overlap before it gives up its best device. */
   private static Opener orWithoutOverlap(Opener opener, Placement placement, boolean remote) {
     return device -> {
       try (RunInputs inputs = opener.open(device)) {
@@ -103,7 +101,7 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
       }
     }
     if (builtInWouldDo) {
-      // Only it can compute a part of the model.
+      // Only the built-in engine can host a part of the model.
       try (RunInputs inputs = opener.open(BUILT_IN)) {
         return kept(inputs, MachinePlanner.fit(inputs, placement, remote));
       } catch (ConfigException e) {
@@ -112,7 +110,7 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
         }
       }
     }
-    // The run fits in another way, or else this is its refusal.
+    // No device fits the run as it was asked for, so it fits in another way or is refused here.
     try (RunInputs first = opener.open(UnaryOperator.identity())) {
       return kept(first, MachinePlanner.fit(first, placement, remote));
     }
@@ -139,7 +137,7 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
     };
   }
 
-  /** Only a worker with that codec can tell its server that it does not overlap. */
+  /** Only with the codec {@code auto} can a worker tell its server that it does not overlap. */
   private static boolean mayDropOverlap(RunConfig config) {
     ExchangeSection exchange = config.exchange();
     return config.synchronous()
@@ -147,7 +145,7 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
         && exchange.codec().name().equals("auto");
   }
 
-  /** Not recorded, because a resumed run looks at its machine anew. */
+  /** Sets a key without recording it, because a resumed run examines its machine again. */
   private static UnaryOperator<RunConfig> with(String key, String text) {
     return config ->
         config.with(

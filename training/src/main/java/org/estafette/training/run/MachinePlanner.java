@@ -82,12 +82,11 @@ public final class MachinePlanner {
     return asked().map(OtherFit::fits).orElseGet(() -> whole(remote).choose().isPresent());
   }
 
-  /** See {@link OtherFit#leaner}. */
   Optional<Settings> leaner() {
     return asked().flatMap(OtherFit::leaner);
   }
 
-  /** For users, if a GPU's memory is why the run does not {@linkplain #fitsAsAsked fit}. */
+  /** A message for users if the run does not {@linkplain #fitsAsAsked fit} into the GPU. */
   Optional<String> shortageOfGpu(boolean remote) {
     if (machine.gpus() == 0 || fitsAsAsked(remote)) {
       return Optional.empty();
@@ -156,7 +155,7 @@ public final class MachinePlanner {
         placement.processes());
   }
 
-  /** They were chosen before the device was, perhaps for a GPU that is not used after all. */
+  /** The number of workers was chosen before the device, so its reason may name an unused GPU. */
   private WorkerChoice workers() {
     WorkerChoice chosen = placement.workers();
     return machine.gpus() == 0 && chosen.isForGpu() ? new WorkerChoice(chosen.count(), "") : chosen;
@@ -168,7 +167,7 @@ public final class MachinePlanner {
     }
   }
 
-  /** Tells the user what the machine does without, if anything. */
+  /** Tells the user which memory savings were needed, if any. */
   public static void reportSavings(RunInputs inputs, RunSize wanted, RunSize size) {
     String savings = MemoryFit.describe(wanted, size);
     if (!savings.isEmpty()) {
@@ -195,7 +194,7 @@ public final class MachinePlanner {
     if (model.spec().whyNotBuiltIn().isPresent()) {
       return new WorkerNeed(0, 0, 0); // Each node's PyTorch has its own ways to save.
     }
-    // The others may have the built-in engine, which needs less.
+    // Other nodes may use the built-in engine, which needs less memory than PyTorch.
     try (Engine engine =
         plan.engine() == EngineKind.TORCH
             ? new JavaEngine(setup)

@@ -9,32 +9,32 @@ import org.estafette.training.memory.MemoryPlan;
 
 /** A way to fit a run into this machine without workers that hold the whole model. */
 public interface OtherFit {
-  /** Whether the run asks for it, so that workers are not even tried. */
+  /** Whether the run's settings ask for this way, so that ordinary workers are not tried. */
   boolean isAsked();
 
-  /** Whether a run that asks for it fits. */
+  /** Whether the run fits in this way. */
   boolean fits();
 
-  /** What a run that asks for it needs with every saving. */
+  /** The memory that this way needs with every saving. */
   MemoryEstimate least();
 
   /**
-   * How a run that asks for it fits.
+   * The plan of a run that asks for this way.
    *
    * @throws ConfigException if it does not, with what would fit
    */
   MachinePlan plan();
 
   /**
-   * How a run fits whose workers do not, after all savings.
+   * The plan of a run whose workers do not fit even with every saving.
    *
-   * @throws ConfigException their {@link MemoryPlan#refusal}, if this does not help as it is set
+   * @throws ConfigException the workers' {@link MemoryPlan#refusal}, if this way does not help
    */
   MachinePlan insteadOf(MemoryPlan workers);
 
   /**
-   * Settings that take less memory than what tuning has chosen, if the run that asks for it may
-   * need them. The user has then been told.
+   * Settings that take less memory than tuning's choices, if this way may need them. The user is
+   * told of them.
    */
   Optional<Settings> leaner();
 }

@@ -62,7 +62,7 @@ public final class RunBuilder {
     return open(config, DataUse.of(config), progress, notices);
   }
 
-  /** The same with the data for another use. */
+  /** As the other {@code open}, but reads the data for the given use. */
   public static RunParts open(
       RunConfig config, DataUse use, ReadProgress progress, Consumer<Notice> notices)
       throws UnreadableDataException {
@@ -71,14 +71,14 @@ public final class RunBuilder {
     }
   }
 
-  /** The parts as they are configured. Until their threads are divided, one thread computes. */
+  /** Builds the parts as configured. One thread computes until the caller divides the threads. */
   public static RunParts build(RunInputs inputs) {
     RunPlan plan = inputs.plan();
     return build(inputs, plan, RunSize.of(plan.config().model(), 1), null, inputs.notices());
   }
 
   /**
-   * The parts as they fit into this machine, whose processors they divide.
+   * Builds the parts at the size that fits this machine, and divides its processors.
    *
    * @param more settings for the run to record, which change nothing that was planned
    */
@@ -182,7 +182,7 @@ public final class RunBuilder {
     }
   }
 
-  /** The one that was described for the plan, unless the size or the recorded settings differ. */
+  /** Reuses the model of the inputs, unless the size or the recorded digest differs. */
   private static ConfiguredModel model(
       RunInputs inputs,
       RunConfig config,
@@ -205,8 +205,8 @@ public final class RunBuilder {
   }
 
   /**
-   * Null unless workers may have the trained parameters already. That holds for a whole model only
-   * in a run with weights by agreement, so that other simulations keep their results.
+   * The initial parameters that workers can make themselves; null if they must be sent. A whole
+   * model qualifies only with weights by agreement, so that other simulations keep their results.
    */
   private static @Nullable InitialParameters initial(
       RunConfig config, ConfiguredModel model, RunSize size) {
@@ -222,7 +222,7 @@ public final class RunBuilder {
         : null;
   }
 
-  /** Empty if its file is gone, which a resumed run needs for nothing else. */
+  /** Empty if the script's file of initial parameters is gone, which a resumed run tolerates. */
   private static Optional<Float32Vector> firstModel(ConfiguredModel model) {
     try {
       return Optional.of(model.initialParameters());

@@ -30,7 +30,7 @@ public interface RunExtension {
    */
   record Server(String key, List<String> options) {}
 
-  /** Another way for the run to fit into this machine, whether it asks for that or not. */
+  /** Another way to fit the run into this machine, whether or not the settings ask for it. */
   default Optional<OtherFit> otherFit(
       RunInputs inputs, Placement placement, MemoryPlan.Machine machine) {
     return Optional.empty();
@@ -71,7 +71,7 @@ public interface RunExtension {
   /** Refuses to resume a run with settings that it cannot change to. */
   default void checkResume(Supplier<RunConfig> before, RunConfig now) {}
 
-  /** Refuses to resume a run with settings that what it has recorded rules out. */
+  /** Refuses to resume a run with settings that contradict the records in its folder. */
   default void checkRecords(RunFolder folder, RunConfig now) throws IOException {}
 
   /** Refuses a run that cannot start its {@code workers.count} workers itself. */
@@ -81,8 +81,8 @@ public interface RunExtension {
   default void checkNode(RunConfig config) {}
 
   /**
-   * The words in the keys of the workers and hosts that this extension starts for a run. Such a key
-   * is the word, a hyphen and a number, and no guest may take one.
+   * The prefixes of the keys of the workers and hosts that this extension starts. Such a key is the
+   * prefix, a hyphen and a number, and no guest may take one.
    */
   default List<String> ownKeys() {
     return List.of();

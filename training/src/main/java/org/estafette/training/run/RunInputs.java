@@ -39,8 +39,8 @@ import org.estafette.training.score.Scoring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node opens to plan a run: the data, the devices and the description of the model. The
- * planner is asked before each, so that a refusal comes as early as it can.
+ * What a node opens to plan a run: the data, the devices and the description of the model. The run
+ * is planned again after each step, so that a refusal comes as early as it can.
  */
 public final class RunInputs implements AutoCloseable {
   private final RunPlan plan;
@@ -76,7 +76,7 @@ public final class RunInputs implements AutoCloseable {
   }
 
   /**
-   * Opens them, and plans the run.
+   * Opens the inputs and plans the run.
    *
    * @param notices receives warnings and hints for the user, one sentence each
    * @param processes that train for the workers of this node, and are closed with the result; null
@@ -161,15 +161,13 @@ public final class RunInputs implements AutoCloseable {
     return data;
   }
 
-  /** A new run chooses its own rows, even if its file is a copy of another run's. */
+  /** A new run chooses which embeddings to train, even if its settings copy another run's. */
   private static SettledData begun(SettledData read, Consumer<Notice> notices) {
     Settings settings = AdapterSettings.of(read.config(), read.dataset(), notices);
     return new SettledData(read.config().with(settings), read.dataset());
   }
 
-  /**
-   * A score that cannot work is refused before the first step, and not found out after the last.
-   */
+  /** Tries the score before the first step, so that it cannot fail only after the last. */
   private static void checkScore(
       SettledData data, DataUse use, RewardProcess functions, Consumer<Notice> notices) {
     RunConfig config = data.config();
@@ -200,12 +198,11 @@ public final class RunInputs implements AutoCloseable {
     return plan;
   }
 
-  /** Has the last {@link #close} also give up the files that were read. */
+  /** Has the last {@link #close} run {@code release}, which gives up the files that were read. */
   public void afterClose(Runnable release) {
     afterClose = release;
   }
 
-  /** The batches of its steps. */
   public Feed feed() {
     return feed;
   }
@@ -218,19 +215,18 @@ public final class RunInputs implements AutoCloseable {
     return functions;
   }
 
-  /** Its model, at the size that is configured. */
+  /** The model at its configured size. */
   public ConfiguredModel model() {
     return model;
   }
 
-  /** What it computes on here. */
   public WorkerDevices devices() {
     return engine.devices();
   }
 
   /**
-   * Whether this machine may round the frozen model for itself. A GPU with a rounded base is worth
-   * more than a CPU without, unless the run has chosen the format.
+   * Whether this machine may quantize the frozen model on its own. A GPU with a quantized base is
+   * worth more than a CPU with an exact one, unless the run has chosen the format.
    */
   boolean mayRoundBase() {
     return engine.torch() != null && plan.config().model().base().isEmpty();
@@ -244,7 +240,6 @@ public final class RunInputs implements AutoCloseable {
     return processes;
   }
 
-  /** Takes lines for the user. */
   public Consumer<Notice> notices() {
     return notices;
   }
@@ -253,7 +248,7 @@ public final class RunInputs implements AutoCloseable {
     users.retain();
   }
 
-  /** Parts that were built from them keep them open. */
+  /** The inputs stay open until the parts that were built from them are closed too. */
   @Override
   public void close() {
     users.release();

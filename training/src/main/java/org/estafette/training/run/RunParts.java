@@ -87,7 +87,6 @@ public record RunParts(
         users);
   }
 
-  /** The data. */
   public Dataset dataset() {
     return feed.dataset();
   }
@@ -154,18 +153,11 @@ public record RunParts(
     return machine.map(MachinePlan::memory);
   }
 
-  /** Describes the run to users. */
   public TrainingOverview overview() {
     return new TrainingOverview(this);
   }
 
-  /**
-   * Opens the checkpoints of a run.
-   *
-   * @param folder {@code checkpoints/}
-   * @param keep number of checkpoints to keep
-   * @param run its name
-   */
+  /** Opens the folder {@code checkpoints/} of the named run, which keeps {@code keep} of them. */
   public StateCheckpoints checkpoints(Path folder, int keep, String run) throws IOException {
     return new StateCheckpoints(folder, keep, run, this);
   }

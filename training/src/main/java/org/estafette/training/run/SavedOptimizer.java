@@ -13,11 +13,7 @@ import org.estafette.training.checkpoint.Checkpoint;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.exchange.OptimizerSnapshot;
 
-/**
- * Writes an {@link OptimizerSnapshot} into checkpoints, and reads it back.
- *
- * @param optimizer name of the run's inner optimizer
- */
+/** Writes the named inner optimizer's {@link OptimizerSnapshot} to checkpoints, and reads it. */
 record SavedOptimizer(OptimizerSnapshot snapshot, String optimizer, Layout layout) {
   private static final String FILE = "inner.json";
   private static final String MOMENT = "inner-";
@@ -47,9 +43,7 @@ record SavedOptimizer(OptimizerSnapshot snapshot, String optimizer, Layout layou
     checkpoint.file(FILE, JSON.writeValueAsBytes(scalars));
   }
 
-  /**
-   * Fills the snapshot, if the checkpoint after that many local steps has this optimizer's state.
-   */
+  /** Fills the snapshot, if the checkpoint has the state of this optimizer. */
   void read(StoredCheckpoint checkpoint, long steps) throws IOException {
     if (!checkpoint.files().contains(FILE)) {
       return;

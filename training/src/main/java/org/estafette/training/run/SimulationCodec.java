@@ -45,13 +45,13 @@ final class SimulationCodec {
   @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "kind")
   private interface Kinds {}
 
-  /** The stored name of this field differs from its own. */
+  /** The stored name of this field differs from its name in the record. */
   interface SavedAssignment {
     @JsonProperty("ahead")
     TrainOrder overlapped();
   }
 
-  /** The same holds for plans. */
+  /** As {@link SavedAssignment}, for {@link RoundPlan}. */
   interface SavedPlan {
     @JsonProperty("machines")
     int workers();

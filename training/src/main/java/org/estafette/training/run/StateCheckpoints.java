@@ -80,7 +80,7 @@ public final class StateCheckpoints {
   private final Optional<SavedOptimizer> inner;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
 
-  /** A composite model has no digests, but is that of this checkpoint while it has its version. */
+  /** A composite model has no digests. Until its version changes, it equals this checkpoint. */
   private volatile @Nullable Path resumedFrom;
 
   private volatile long firstRun;
@@ -131,19 +131,15 @@ public final class StateCheckpoints {
     return inner.map(SavedOptimizer::snapshot);
   }
 
-  /** The folder that holds them. */
   public Path folder() {
     return store.folder();
   }
 
-  /**
-   * Refuses to write while {@code full} returns true, as a full disk would; for fault injection.
-   */
+  /** Injects a fault: writes fail as on a full disk while {@code full} returns true. */
   public void diskFull(BooleanSupplier full) {
     store.diskFull(full);
   }
 
-  /** The store that it writes to. */
   public CheckpointStore store() {
     return store;
   }
@@ -211,16 +207,12 @@ public final class StateCheckpoints {
     return store.write(b.build());
   }
 
-  /** Whether the run accounts for all that it reveals of its data, so that it may show no more. */
+  /** Whether the run has a privacy account, so that a checkpoint may reveal nothing beyond it. */
   public boolean ofSecretData() {
     return protection.account().isPresent();
   }
 
-  /**
-   * Replaces the best checkpoint. It holds the model only, so a run cannot resume from it.
-   *
-   * @param files further files, by name
-   */
+  /** Replaces the best checkpoint. It has no training state, so no run can resume from it. */
   public StoredCheckpoint writeBest(
       FlatVector parameters, long version, long tokens, Map<String, byte[]> files)
       throws IOException {
@@ -381,8 +373,8 @@ public final class StateCheckpoints {
             ? formerServer && !newest.folder().equals(resumedFrom)
             : digests != null && !digests.equals(VectorDigests.of(state.vectors()));
     if (differs) {
-      // A version has other contents once the previous server's last pushes were lost with it, or a
-      // direct exchange has brought the values of its own last pushes.
+      // The same version can have other contents: the previous server's last pushes were lost with
+      // it, or a direct exchange has since delivered the values of this server's last pushes.
       store.setAside(newest);
       return null;
     }
@@ -493,10 +485,7 @@ public final class StateCheckpoints {
     return search.corrupt().stream().map(Verification::toString).map(Notice::plain).toList();
   }
 
-  /**
-   * The state in a checkpoint, in newly allocated vectors. Also fills the {@link
-   * #optimizerSnapshot}.
-   */
+  /** Reads a checkpoint's state into new vectors, and fills the {@link #optimizerSnapshot}. */
   public ServerState read(StoredCheckpoint checkpoint) throws IOException {
     Scalars s = scalars(checkpoint);
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();

@@ -15,9 +15,7 @@ final class JudgeFailure extends RuntimeException {
 
   private final Remedy remedy;
 
-  /**
-   * @param message continues the score's name
-   */
+  /** The message continues a sentence that begins with the score's name. */
   JudgeFailure(Remedy remedy, String message) {
     super(message);
     this.remedy = remedy;

@@ -25,9 +25,7 @@ record Judges(ToolCalls calls, Set<String> columns, RewardProcess process) {
         process);
   }
 
-  /**
-   * @param timeout of a function, for a number of answers
-   */
+  /** {@code timeout} gives a function's time limit for a number of answers. */
   Judge of(String score, IntFunction<Duration> timeout) {
     if (EvaluationSection.isReward(score)) {
       return new RewardFunction(score, calls, columns, process, timeout);

@@ -15,9 +15,7 @@ final class LimitedText implements CharSequence {
     this.text = text;
   }
 
-  /**
-   * @throws JudgeFailure if the search backtracks too much
-   */
+  /** Throws a {@link JudgeFailure} if the search backtracks too much. */
   static <T> T search(String text, Function<CharSequence, T> search) {
     LimitedText limited = new LimitedText(text);
     try {

@@ -35,11 +35,7 @@ public record Marked(
     this(answers, marks, Map.of(), Map.of(), new BitSet(), null);
   }
 
-  /**
-   * One mark for each prompt, which is the mean of those of its records.
-   *
-   * @param prompts the indices of the answers to each
-   */
+  /** One mark for each prompt: the mean of the answers at that prompt's indices. */
   Marked byPrompt(List<int[]> prompts) {
     double[] means = new double[prompts.size()];
     BitSet anyFailed = new BitSet();

@@ -93,11 +93,7 @@ public final class Problems {
             .reduce(question.answer().length, Math::max));
   }
 
-  /**
-   * Reads an answer to a problem.
-   *
-   * @param sampled with the stop token, unless it was cut off
-   */
+  /** Reads an answer to a problem. Its tokens end with the stop token, unless it was cut off. */
   public Answer answer(int problem, int[] sampled) {
     int[] tokens = parser.untilStop(sampled);
     return Answer.asExpected(questions.get(problem), parser)

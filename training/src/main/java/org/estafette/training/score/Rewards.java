@@ -31,9 +31,7 @@ public final class Rewards implements Judge {
   private final List<Part> parts = new ArrayList<>();
   private final Problems problems;
 
-  /**
-   * @throws ConfigException if this machine's user has not named one of the functions
-   */
+  /** Throws a {@link ConfigException} for a function that this machine's user has not named. */
   public Rewards(RunConfig config, Problems problems, RewardProcess process) {
     this.problems = problems;
     RewardsSection keys = config.rewards();
@@ -73,11 +71,7 @@ public final class Rewards implements Judge {
     return found.getFirst();
   }
 
-  /**
-   * Loads the functions, and makes sure that each score suits some problem.
-   *
-   * @throws ConfigException otherwise
-   */
+  /** Loads the functions, and refuses a score that suits no problem. */
   public void check(Consumer<String> output) {
     for (Part part : parts) {
       Function<Question, String> lack =
@@ -151,9 +145,7 @@ public final class Rewards implements Judge {
     return lacks.contains("") ? "" : lacks.getFirst();
   }
 
-  /**
-   * @param output receives the lines that functions print
-   */
+  /** {@code output} receives the lines that functions print. */
   public Grades grade(List<Answer> answers, Consumer<String> output) {
     return new Grading(answers, output).run();
   }

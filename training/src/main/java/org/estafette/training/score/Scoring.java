@@ -241,7 +241,6 @@ public final class Scoring {
                     VisibleText.of(left.getFirst().question().place())))));
   }
 
-  /** The score's name, for users. */
   public String name() {
     return name;
   }
@@ -285,11 +284,7 @@ public final class Scoring {
     return Optional.of(answers);
   }
 
-  /**
-   * Has a model answer all questions with its likeliest tokens.
-   *
-   * @param progress receives the number of answers that are left
-   */
+  /** Answers all questions with the likeliest tokens. {@code progress} gets the number left. */
   public List<Answer> answers(@Nullable TextGenerator model, IntConsumer progress) {
     return answers(model, expected.size(), progress);
   }

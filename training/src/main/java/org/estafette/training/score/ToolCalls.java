@@ -37,9 +37,7 @@ final class ToolCalls implements Judge.Check {
 
   private final Set<String> called;
 
-  /**
-   * @param called the names of the tools that the data calls
-   */
+  /** {@code called} has the names of the tools that the data calls. */
   ToolCalls(Optional<CallFormat> ofTemplate, Set<String> called) {
     this.formats = Stream.concat(ofTemplate.stream(), CallFormat.USUAL.stream()).toList();
     this.called = called;

@@ -11,9 +11,7 @@ import java.util.stream.IntStream;
  * @param each in the order in which the questions are asked
  */
 public record WrittenAnswers(int task, List<Written> each) {
-  /**
-   * @param ended false if the answer was cut off
-   */
+  /** An answer. {@code ended} is false if it was cut off. */
   record Written(List<Integer> tokens, boolean ended) {
     static Written of(Answer answer) {
       return new Written(IntStream.of(answer.tokens()).boxed().toList(), answer.ended());

@@ -53,7 +53,6 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** A node's certificate and its key. */
   record Issued(X509Certificate certificate, PrivateKey key) {
     @Override
     public String toString() {
@@ -61,7 +60,6 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     }
   }
 
-  /** Creates a new authority. */
   static CertificateAuthority create(int days, Instant now) {
     KeyPair pair = newPair();
     X500Principal name =

@@ -68,11 +68,7 @@ public final class KeyFolder {
     }
   }
 
-  /**
-   * Has this process find these keys at their path even when the files are deleted.
-   *
-   * @return ends that
-   */
+  /** Lets this process find the keys at their path without their files, until the result is run. */
   public Runnable keepInMemory() {
     IN_MEMORY.put(path, this);
     return () -> IN_MEMORY.remove(path);
@@ -151,7 +147,6 @@ public final class KeyFolder {
     return context(keyManagers(), trustManagers());
   }
 
-  /** The management password. */
   public String managementPassword() {
     return contents.password();
   }

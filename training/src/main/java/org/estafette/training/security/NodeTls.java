@@ -28,9 +28,7 @@ public final class NodeTls {
   private final ReloadingKeyFolder keys;
   private final Predicate<String> validInvitation;
 
-  /**
-   * @param validInvitation is asked about the id, if a peer's certificate names an invitation
-   */
+  /** {@code validInvitation} is asked about the id, if a peer's certificate names an invitation. */
   public NodeTls(Path folder, Predicate<String> validInvitation) {
     this.keys = new ReloadingKeyFolder(folder);
     this.validInvitation = validInvitation;

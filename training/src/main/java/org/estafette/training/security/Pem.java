@@ -30,11 +30,7 @@ final class Pem {
 
   private Pem() {}
 
-  /**
-   * All certificates in a file, in order.
-   *
-   * @throws BadKeyFileException if there is none
-   */
+  /** All certificates in a file, in order; a {@link BadKeyFileException} if there is none. */
   static List<X509Certificate> certificates(Path file) throws BadKeyFileException {
     try (ByteArrayInputStream in = new ByteArrayInputStream(Files.readAllBytes(file))) {
       List<X509Certificate> found =

@@ -29,9 +29,7 @@ final class ReloadingKeyFolder {
     }
   }
 
-  /**
-   * @throws ConfigException if the folder cannot be used
-   */
+  /** Throws a {@link ConfigException} if the folder cannot be used. */
   ReloadingKeyFolder(Path path) {
     this.path = path;
     this.seen = fileStamps(path);

@@ -22,7 +22,6 @@ public final class ServerCertificate {
     this.key = key;
   }
 
-  /** Makes a new one. */
   public static ServerCertificate create() {
     CertificateAuthority.Issued issued = CertificateAuthority.selfSigned(Instant.now());
     return new ServerCertificate(issued.certificate(), issued.key());

@@ -41,11 +41,7 @@ public interface DividedWorkers extends AutoCloseable {
   /** How many workers are divided. */
   int count();
 
-  /**
-   * Starts the worker of that slot, and closes its last incarnation.
-   *
-   * @param encoder of the worker; null if its pushes are not encoded
-   */
+  /** Starts a slot's worker and closes its last incarnation. Plain pushes have no encoder. */
   Worker start(int slot, int incarnation, @Nullable PushEncoder encoder);
 
   /** Notes what each machine has to do. */

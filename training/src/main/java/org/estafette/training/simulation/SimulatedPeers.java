@@ -70,9 +70,7 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
 
   private double checkpointAt;
 
-  /**
-   * @param resume null for a new run
-   */
+  /** {@code resume} is null for a new run. */
   SimulatedPeers(
       RunParts parts,
       RunMonitor monitor,

@@ -498,7 +498,6 @@ public final class SimulatedRun implements AutoCloseable {
     return validator.interval(config);
   }
 
-  /** Starts the participants. */
   public void start() {
     if (resume != null) {
       monitor.resume(

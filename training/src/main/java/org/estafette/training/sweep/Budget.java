@@ -16,11 +16,7 @@ public record Budget(@Nullable Integer trials, @Nullable Double seconds) {
   /** The tables and charts are written anew after each trial. */
   static final int MAX_TRIALS = 10_000;
 
-  /**
-   * The budget of {@code --trials} and {@code --time}; null if neither is given.
-   *
-   * @throws ConfigException if one is out of range
-   */
+  /** Checks {@code --trials} and {@code --time}, and returns null if neither is given. */
   public static @Nullable Budget of(@Nullable Integer trials, @Nullable String time) {
     if (trials != null && (trials < 1 || trials > MAX_TRIALS)) {
       throw new ConfigException("--trials " + trials + " (expected 1 … " + MAX_TRIALS + ")");

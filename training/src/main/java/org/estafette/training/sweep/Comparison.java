@@ -124,11 +124,7 @@ public record Comparison(ExperimentDesign design, Measure goal, int seeds, List<
     return variants == 1 ? rows : rows.subList(0, (int) variants);
   }
 
-  /**
-   * The heads and the rows.
-   *
-   * @param exact whether for programs, with all digits
-   */
+  /** The heads and the rows. With {@code exact} they have all digits, for programs. */
   public List<List<String>> table(boolean exact) {
     List<String> heads = new ArrayList<>(List.of("rank", "variant"));
     heads.addAll(design.gridKeys());

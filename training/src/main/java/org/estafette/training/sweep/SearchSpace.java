@@ -14,11 +14,7 @@ public record SearchSpace(List<KeyRange> ranges, RandomSearch search) implements
   /** A value may suit only some values of the other keys, so it is checked with several. */
   private static final int COMPANIONS = 20;
 
-  /**
-   * Reads the ranges.
-   *
-   * @throws ConfigException if one is malformed, or a key has two
-   */
+  /** Reads the ranges, and refuses a malformed one or two for the same key. */
   public static SearchSpace of(List<String> ranges, long seed) {
     List<KeyRange> parsed = ranges.stream().map(KeyRange::parse).toList();
     Set<String> keys = new HashSet<>();

@@ -28,7 +28,6 @@ public record Standings(Design design, Measure goal, List<Trial> trials) {
     }
   }
 
-  /** Copies the list. */
   public Standings {
     trials = List.copyOf(trials);
   }

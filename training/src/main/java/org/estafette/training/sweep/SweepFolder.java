@@ -80,7 +80,6 @@ public final class SweepFolder implements AutoCloseable {
     this.lock = held;
   }
 
-  /** Whether there is a sweep at this path. */
   public static boolean exists(Path path) {
     return Files.isRegularFile(path.resolve(PLAN));
   }
@@ -144,11 +143,7 @@ public final class SweepFolder implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens a sweep that {@link #exists}.
-   *
-   * @throws ConfigException if it is in use
-   */
+  /** Opens a sweep that {@link #exists}, and refuses one that is in use. */
   public static SweepFolder open(Path path) throws IOException {
     if (exists(path)) {
       PrivateFolder.keep(path, true, ENTRIES);
@@ -209,13 +204,11 @@ public final class SweepFolder implements AutoCloseable {
     return path.resolve("trials");
   }
 
-  /** Reads the plan. */
   public SweepPlan plan() throws IOException {
     Path file = path.resolve(PLAN);
     return parse(file, Files.readString(file), SweepPlan.class);
   }
 
-  /** Replaces the plan. */
   public void write(SweepPlan plan) throws IOException {
     replace(
         path.resolve(PLAN),
@@ -239,7 +232,6 @@ public final class SweepFolder implements AutoCloseable {
     return trials;
   }
 
-  /** Replaces the list of trials. */
   public void record(List<Trial> trials) throws IOException {
     replace(record(), trials.stream().map(t -> Json.line(t) + "\n").collect(Collectors.joining()));
   }
@@ -254,7 +246,6 @@ public final class SweepFolder implements AutoCloseable {
         : trials().stream().mapToDouble(Trial::realSeconds).sum();
   }
 
-  /** Replaces those seconds. */
   public void spent(double seconds) throws IOException {
     replace(Files.createDirectories(runs()).resolve("seconds.json"), seconds + "\n");
   }

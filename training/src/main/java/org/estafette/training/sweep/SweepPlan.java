@@ -25,18 +25,16 @@ public record SweepPlan(
     Measure metric,
     Budget budget,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ExperimentDesign experiment) {
-  /** The same with another budget. */
   public SweepPlan with(Budget other) {
     return new SweepPlan(directory, arguments, ranges, seed, real, metric, other, experiment);
   }
 
-  /** The same with the trials of an experiment. */
   public SweepPlan with(ExperimentDesign other) {
     Budget all = new Budget((int) other.size(), null);
     return new SweepPlan(directory, arguments, ranges, seed, real, metric, all, other);
   }
 
-  /** The same with those of the options that it lacks. */
+  /** A copy that also has those of these options that this plan lacks. */
   public SweepPlan withArguments(List<String> more) {
     List<String> all =
         Stream.concat(arguments.stream(), more.stream().filter(word -> !arguments.contains(word)))

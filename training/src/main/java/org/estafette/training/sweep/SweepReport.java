@@ -50,7 +50,6 @@ public record SweepReport(SweepFolder folder, SweepPlan plan, Standings standing
         .orElseGet(standings::best);
   }
 
-  /** Writes all files. */
   public void write() throws IOException {
     Optional<Trial> best = winner();
     // An earlier release's sweep has no copy of a trial whose folder the user has deleted.

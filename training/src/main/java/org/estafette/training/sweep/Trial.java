@@ -35,7 +35,6 @@ public record Trial(
     @Nullable Double seconds,
     double realSeconds,
     String note) {
-  /** How a trial ended. */
   public enum State {
     /** It trained to its end. */
     FINISHED,

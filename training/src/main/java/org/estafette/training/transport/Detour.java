@@ -48,9 +48,7 @@ final class Detour {
   }
 
   /**
-   * Reads the address, and leaves the original metadata in the buffer.
-   *
-   * @throws IllegalArgumentException if there is none
+   * Reads the address and leaves the original metadata, or throws {@link IllegalArgumentException}.
    */
   static Endpoint target(ByteBuffer meta) {
     try {

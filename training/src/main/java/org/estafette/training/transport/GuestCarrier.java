@@ -22,9 +22,7 @@ final class GuestCarrier implements Carrier {
   private final ChannelListener port;
   private final LongPredicate here;
 
-  /**
-   * @param here whether a destination is at this node
-   */
+  /** {@code here} tells whether a destination is at this node. */
   GuestCarrier(Tunnel gateway, ChannelListener port, LongPredicate here) {
     this.gateway = gateway;
     this.port = counters.counting(port);

@@ -32,9 +32,7 @@ final class InboundLink {
   interface Sink {
     void greeted();
 
-    /**
-     * @param seen to be called once the receiver has had the packet
-     */
+    /** Call {@code seen} once the receiver has had the packet. */
     void packet(Packet packet, Runnable seen);
   }
 

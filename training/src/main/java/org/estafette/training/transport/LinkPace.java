@@ -17,9 +17,7 @@ final class LinkPace {
   private long smoothed;
   private long window = 2 * MIN_WINDOW;
 
-  /**
-   * @param bytes that the answer has acknowledged
-   */
+  /** Records an answer that has acknowledged that many bytes. */
   void answered(long roundTripNanos, long bytes) {
     shortest = Math.min(shortest, roundTripNanos);
     smoothed = smoothed == 0 ? roundTripNanos : smoothed + (roundTripNanos - smoothed) / 8;

@@ -166,9 +166,7 @@ final class OutboundLink {
     return transmissions++;
   }
 
-  /**
-   * @param next the first frame that the receiver has not taken
-   */
+  /** {@code next} is the first frame that the receiver has not taken. */
   synchronized void acknowledged(long next, Meta ack) {
     long answered = ack.transmission();
     if (closed || next < 0 || next > nextSequence || answered < 0 || answered >= transmissions) {

@@ -68,11 +68,7 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
     }
   }
 
-  /**
-   * Closes the links to the hosts that are lost.
-   *
-   * @param last the highest number that the coordinator has given out
-   */
+  /** Closes the links to lost hosts. {@code last} is the highest number that has been given out. */
   public void update(int last, List<PacketPeer> live) {
     roster = new Roster(last, live.stream().collect(Collectors.toMap(PacketPeer::host, h -> h)));
     closeLost();

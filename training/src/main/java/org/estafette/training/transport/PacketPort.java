@@ -99,11 +99,7 @@ public final class PacketPort {
             new ThreadPoolExecutor.DiscardPolicy());
   }
 
-  /**
-   * The end of a host that has just been given its number.
-   *
-   * @param calls runs the receiver's methods, one after the other
-   */
+  /** The end of a newly numbered host. {@code calls} runs the receiver's methods one at a time. */
   public PacketEnd host(
       int number, Endpoint coordinator, Executor calls, PacketEnd.Receiver receiver) {
     return new PacketEnd(this, number, coordinator, calls, receiver);

@@ -35,9 +35,7 @@ final class PeerPath {
   private boolean cut;
   private boolean gone;
 
-  /**
-   * @param usual the size of the packets that both ends would use
-   */
+  /** {@code usual} is the size of the packets that both ends would use. */
   PeerPath(int usual) {
     this.usual = usual;
     this.size = usual;

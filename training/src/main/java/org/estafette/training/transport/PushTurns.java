@@ -65,9 +65,7 @@ final class PushTurns {
     }
   }
 
-  /**
-   * @param held the number of pushes that are arriving, or that the server has not released yet
-   */
+  /** {@code held} counts the pushes that are arriving, or that the server has not released yet. */
   PushTurns(LongSupplier nanos, IntSupplier held) {
     this.nanos = nanos;
     this.held = held;

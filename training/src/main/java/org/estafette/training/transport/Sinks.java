@@ -44,11 +44,7 @@ final class Sinks implements AutoCloseable {
     return sinks.keySet().stream().filter(destinations::test).count();
   }
 
-  /**
-   * Delivers an update once its sink is there.
-   *
-   * @param dropped is called if no sink comes in time
-   */
+  /** Delivers an update once its sink is there, or calls {@code dropped} if none comes in time. */
   synchronized void deliverSoon(long destination, Update update, Runnable dropped) {
     Consumer<Update> sink = sinks.get(destination);
     if (sink != null) {

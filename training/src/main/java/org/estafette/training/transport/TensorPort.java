@@ -65,10 +65,7 @@ public final class TensorPort implements AutoCloseable {
   /** Added to the slot of a worker, or the server's, for the messages of a direct exchange. */
   private static final int DIRECT_OFFSET = 1 << 27;
 
-  /**
-   * Those messages that a node holds before their senders have to wait: many rounds' of many
-   * members.
-   */
+  /** The most messages of a direct exchange that a node holds: many rounds of many members. */
   private static final int MOST_DIRECT = 4096;
 
   /** A vector of which a quarter still measures a link well. */
@@ -93,7 +90,6 @@ public final class TensorPort implements AutoCloseable {
 
   private final SizedPools direct = new SizedPools();
 
-  /** A sender and a destination. */
   private record Way(long sender, long destination) {
     Way(FrameHeader header) {
       this(header.sender(), header.destination());
@@ -227,7 +223,6 @@ public final class TensorPort implements AutoCloseable {
     return packets;
   }
 
-  /** Whether this is the port of a guest. */
   public boolean isGuest() {
     return carrier instanceof GuestCarrier;
   }

@@ -16,11 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Traffic {
   private final Map<Integer, AtomicReference<Count>> counters = new ConcurrentHashMap<>();
 
-  /**
-   * What a worker has sent and received.
-   *
-   * @param codec of the last tensor that it sent, "none" for float32; null before the first
-   */
+  /** A worker's bytes, and its last tensor's codec: "none" for float32, null before the first. */
   public record Count(long sent, long received, @Nullable String codec) {
     public static final Count NONE = new Count(0, 0, null);
   }

@@ -40,9 +40,7 @@ final class BatchScorer implements AutoCloseable {
 
   private volatile boolean cancelled;
 
-  /**
-   * @param prompt of the samples, by which a composite model chooses who writes them
-   */
+  /** A composite model chooses by the samples' {@code prompt} which of its models writes them. */
   BatchScorer(
       RunParts parts, Supplier<Scorer> scorers, HeldOutBatches batches, Supplier<int[]> prompt) {
     this.parts = parts;
@@ -160,12 +158,11 @@ final class BatchScorer implements AutoCloseable {
     return losses;
   }
 
-  /** Those of its scores. */
+  /** The conditions under which its scores are measured. */
   LossConditions conditions() {
     return conditions;
   }
 
-  /** The number of validation batches. */
   int batches() {
     return batches.count();
   }

@@ -76,11 +76,7 @@ final class ChosenQuestion {
     return firstPrompt;
   }
 
-  /**
-   * The question as text.
-   *
-   * @param before the untrained model's answer; null if it is not known
-   */
+  /** The question as text, with the untrained model's answer {@code before} if that is known. */
   HeldOutQuestion text(@Nullable String before) {
     String question = ChatTurns.withoutFrame(tokenizer, tokenizer.decode(prompt));
     int excess = question.codePointCount(0, question.length()) - SHOWN_CHARACTERS;

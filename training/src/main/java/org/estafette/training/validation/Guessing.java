@@ -33,11 +33,7 @@ public final class Guessing {
 
   private Guessing() {}
 
-  /**
-   * The finding for a model that began worse than guessing; otherwise empty.
-   *
-   * @param loss the validation loss of the model that the run began with
-   */
+  /** The finding for a model whose first validation loss is worse than guessing, if it is. */
   public static Optional<Verdict.Finding> judge(RunParts parts, double loss) {
     int vocabulary = parts.model().spec().vocabulary();
     if (vocabulary == 0 || !parts.plan().has(Objective.CROSS_ENTROPY)) {

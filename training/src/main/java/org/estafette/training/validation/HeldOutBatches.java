@@ -18,9 +18,7 @@ public final class HeldOutBatches {
   private final Batch batch;
   private final List<Contents> known = new ArrayList<>();
 
-  /**
-   * @param tokens or rows, without padding
-   */
+  /** {@code tokens} counts tokens or rows, without padding. */
   private record Contents(int checksum, long tokens, long examples) {}
 
   public HeldOutBatches(Dataset data, int batchSize) {
@@ -34,7 +32,6 @@ public final class HeldOutBatches {
     return data.newBatch(batchSize);
   }
 
-  /** Their number. */
   public int count() {
     return Math.clamp(data.validationBatches(batch.size()), 1, Integer.MAX_VALUE);
   }

@@ -15,12 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record ModelAt(
     @Nullable FlatVector parameters, @Nullable ModelState composite, long version, long tokens) {
-  /** A single model. */
   public ModelAt(FlatVector parameters, long version, long tokens) {
     this(parameters, null, version, tokens);
   }
 
-  /** A composite model. */
   public ModelAt(ModelState composite, long version, long tokens) {
     this(null, composite, version, tokens);
   }

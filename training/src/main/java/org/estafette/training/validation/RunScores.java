@@ -75,7 +75,7 @@ final class RunScores {
 
   private static final int SAMPLES = 3;
 
-  /** As a number of questions: all, up to {@code evaluation.questions}. */
+  /** The number of questions that stands for all, up to {@code evaluation.questions}. */
   static final int ALL = Integer.MAX_VALUE;
 
   private final RunParts parts;

@@ -13,7 +13,8 @@ import org.estafette.algorithm.Update;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a push's outline, or of the sums that an answer names. No head has room for them.
+ * What a direct exchange sends to and from the server in place of a tensor: the outline of a push,
+ * or the list of sums that an answer refers to. Both are too large for an update's head.
  */
 final class InPlaceOfTensor {
   private InPlaceOfTensor() {}

@@ -57,7 +57,6 @@ public final class Payloads {
     this.decoder = new PushDecoder(layout, codecs);
   }
 
-  /** Number of elements of each tensor. */
   public long length() {
     return layout.length();
   }
@@ -143,7 +142,7 @@ public final class Payloads {
   }
 
   /**
-   * A received push or answer that is used without decoding it; null if it needs {@link #unpack}.
+   * A received push or answer whose tensor stays encoded; null if it needs {@link #unpack}.
    *
    * @param bytes received, into a vector of any length
    * @param leases provides a vector if somebody needs it decoded after all
@@ -161,7 +160,8 @@ public final class Payloads {
       return withTensor(read.update(), Update.NO_TENSOR);
     }
     Encoding encoding = read.encoding();
-    // Only an answer can be a series, and only a difference is added to something.
+    // Only an answer can be a series of differences. An answer stays encoded only if it is a
+    // difference, which the worker adds to its parameters.
     boolean suits =
         read.update() instanceof GlobalModel model
             ? model.base() != 0
@@ -234,7 +234,7 @@ public final class Payloads {
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new UnreadableUpdateException("codec " + codec.encoding() + ": " + e.getMessage());
     } catch (RuntimeException e) {
-      // Not the sender's fault, and the channel's thread must survive it.
+      // This is a bug in the codec, not bad input, but the channel's thread must survive it.
       LOG.error("codec {} failed on {}", codec.getClass().getName(), update.header(), e);
       throw new UnreadableUpdateException("codec " + codec.encoding() + " threw " + e);
     }

@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #MAX_TEXT} bytes.
  */
 public final class UpdateCodec {
-  /** Maximum size of a head. */
   public static final int MAX_BYTES = 1024;
 
   private static final int MAX_TEXT = 256;
@@ -115,7 +114,6 @@ public final class UpdateCodec {
     return Arrays.copyOf(b.array(), b.position());
   }
 
-  /** The tensor of {@code update}. */
   public static Lease payload(Update update) {
     return switch (update) {
       case PseudoGradient push -> push.delta();
@@ -129,11 +127,7 @@ public final class UpdateCodec {
     };
   }
 
-  /**
-   * An update and the encoding of its tensor.
-   *
-   * @param encoding null if the head names none
-   */
+  /** An update and the encoding of its tensor, which is null if the head names none. */
   public record Read(Update update, @Nullable Encoding encoding) {}
 
   /**
@@ -194,7 +188,7 @@ public final class UpdateCodec {
     }
   }
 
-  /** A buffer cannot span the memory of a large model. */
+  /** The first bytes of a payload. A {@link ByteBuffer} cannot span the whole of a large model. */
   private static ByteBuffer start(Lease payload) {
     if (!(payload.vector() instanceof Float32Vector memory)) {
       throw new IllegalArgumentException(
@@ -246,7 +240,8 @@ public final class UpdateCodec {
             follows(b) ? coverage(b) : Coverage.ALL,
             b.getDouble(),
             follows(b) ? new PushPart(b.getInt(), b.getInt(), follows(b)) : null);
-    // It may exceed the tokens of the data: with rewards, those of the answers count.
+    // There is no upper bound: with rewards, the sampled answers' tokens count as well as the
+    // data's.
     if (r.counted() < 0) {
       throw new UnreadableUpdateException("counted=" + r.counted() + " (expected >= 0)");
     }

@@ -250,11 +250,7 @@ public final class FaultFormat {
     return m;
   }
 
-  /**
-   * Reads the output of {@link #render}.
-   *
-   * @throws ConfigException if the text is not a fault
-   */
+  /** Reads the output of {@link #render}. Any other text is a {@link ConfigException}. */
   public static Fault parse(String text) {
     try {
       return read("fault", HoconFile.plain(text, "the fault").root(), Set.of()).getFirst();

@@ -27,11 +27,7 @@ public final class FaultPlanReader {
 
   private FaultPlanReader() {}
 
-  /**
-   * Reads a plan from a file.
-   *
-   * @throws ConfigException if the file cannot be read, a key is unknown or a value is out of range
-   */
+  /** Reads a file. An unreadable file, unknown key or wrong value is a {@link ConfigException}. */
   public static FaultPlan read(Path file) {
     Config config =
         HoconFile.parse(

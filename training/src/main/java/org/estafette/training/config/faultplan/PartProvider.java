@@ -2,10 +2,7 @@ package org.estafette.training.config.faultplan;
 
 import org.estafette.fault.PartKind;
 
-/**
- * Lets fault plans name one part of a worker. An extension that divides workers offers this as a
- * service.
- */
+/** The service by which an extension that divides workers lets fault plans name their parts. */
 public interface PartProvider {
   /** What its parts are called. */
   PartKind kind();

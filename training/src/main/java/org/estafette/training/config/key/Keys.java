@@ -56,10 +56,7 @@ public final class Keys {
     return this;
   }
 
-  /**
-   * Adds the key that chooses a method, with a line on each method. {@code Reference} adds their
-   * options.
-   */
+  /** Adds the key that chooses a method, with a line on each. {@code Reference} adds options. */
   public Keys method(MethodKind<?> kind, String defaultName, String comment) {
     return key(kind.key(), quoted(defaultName), comment + "\n" + summaries(kind.methods()));
   }

@@ -42,7 +42,7 @@ public final class AllReduceNames {
         && run.is(run.hasStrategy("relay") ? "relay.form" : "gossip.method", NAME);
   }
 
-  /** Otherwise the user has chosen the rounds, and expects their plain mean. */
+  /** Whether the scheduler sets the rounds. A user who sets them expects their plain mean. */
   private static boolean isScheduled(Draft run) {
     return run.isNew()
         ? Tuning.isOn(run) && CrowdRules.hasUsualRounds(run)

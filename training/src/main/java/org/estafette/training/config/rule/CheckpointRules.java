@@ -3,11 +3,11 @@ package org.estafette.training.config.rule;
 import java.util.List;
 import org.estafette.training.config.section.CheckpointSection;
 
-/** Whoever sets {@code checkpoint.keep} gets no older checkpoints unasked. */
+/** A user who sets {@code checkpoint.keep} gets no older checkpoints beyond that number. */
 final class CheckpointRules {
   private static final String KEEP = CheckpointSection.KEEP.name();
 
-  /** Any other number than the usual one shows by itself that it was set. */
+  /** The rule is needed only for the default number, as any other shows that it was set. */
   static final List<Rule> ALL =
       List.of(
           Rule.choose(

@@ -8,13 +8,11 @@ import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 
 /**
- * Refuses an option that only another method than tuning's has. Such a key must neither replace the
- * method nor be lost.
+ * Refuses an option that belongs to a method other than the one that tuning chose. Such a key must
+ * neither change the method silently nor be ignored.
  */
 public final class Conflicts {
-  /**
-   * @param having the value of {@code method} that has the options
-   */
+  /** The {@code keys} apply only if the key {@code method} has the value {@code having}. */
   private record Options(List<String> keys, String method, String having) {}
 
   private static final List<Options> ALL =

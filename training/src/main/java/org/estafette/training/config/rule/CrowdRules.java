@@ -26,28 +26,28 @@ final class CrowdRules {
   static final String WEIGHT = "outer.weight";
   static final String BY_AGREEMENT = "by-agreement";
 
-  /** Up to so many workers, a ring or a binary tree does as well. */
+  /** Up to this many workers, a ring or a binary tree mixes as well as a wider graph. */
   private static final int FEW_PEERS = 4;
 
-  /** The usual batches were measured with up to so many workers. */
+  /** The default batch sizes were measured with up to this many workers. */
   private static final int SMALL_CROWD = 8;
 
-  /** A machine with less than this share of the fastest one's speed will probably wait. */
+  /** A machine below this share of the fastest one's speed will probably be left idle. */
   private static final double SLOWEST_USEFUL = 0.125;
 
-  /** Times the root of a run's tokens, the most tokens of one step of all workers together. */
+  /** The critical batch of all workers together, in tokens, is this factor × √(run's tokens). */
   private static final double CRITICAL_BATCH = 8;
 
   /**
-   * Times the root of a run's tokens, about the tokens of the best step of all workers together. It
-   * was fitted to small GPTs, and errs on the small side for large models (arXiv 2505.13738).
+   * The best batch of all workers together, in tokens, is about this factor × √(tokens of the run).
+   * It was fitted to small GPTs, and is too small for large models (arXiv 2505.13738).
    */
   private static final double BEST_BATCH = 0.75;
 
-  /** A batch that is so many times smaller than the best loses more than chance does. */
+  /** A batch this many times smaller than the best costs more loss than the seed's noise does. */
   private static final int FAR_BELOW = 3;
 
-  /** Accumulation leaves the fastest worker at least so many steps. */
+  /** Gradient accumulation leaves the fastest worker at least this many steps. */
   private static final double ENOUGH_STEPS = 2000;
 
   private static final double ENDLESS_TOKENS_PER_PARAMETER = 2000;
@@ -118,7 +118,7 @@ final class CrowdRules {
                   "a worker that would slow down the others' learning waits")
               .detail());
 
-  /** Unlike tuning's choices, this one outlasts a resume with other settings, as a batch does. */
+  /** Unlike tuning's choices, the accumulation survives a resume with other settings. */
   static final Rule ACCUMULATION =
       Rule.replace(
           ACCUMULATE,
@@ -126,7 +126,7 @@ final class CrowdRules {
           CrowdRules::accumulated,
           "a run of this length learns more from larger steps; model.accumulate = 1 forbids them");
 
-  /** These come before the rates, which depend on the size of a step. */
+  /** These rules precede those for the learning rate, which depends on the size of a step. */
   static final List<Rule> BATCH =
       List.of(
           Rule.replace(
@@ -169,7 +169,7 @@ final class CrowdRules {
     return run.values().get(RunKeys.TOKENS) > ENDLESS_TOKENS_PER_PARAMETER * parameters;
   }
 
-  /** The batches that make a step of about the best size. */
+  /** The number of batches to accumulate for a step of about the best size. */
   private static int accumulated(Draft run) {
     double tokens = run.values().get(RunKeys.TOKENS);
     double best = Math.min(BEST_BATCH * Math.sqrt(tokens), tokens / ENOUGH_STEPS);
@@ -190,10 +190,7 @@ final class CrowdRules {
         && largestBatch(run) < run.values().get(ModelSection.BATCH);
   }
 
-  /**
-   * The batch beyond which steps gain little grows with the root of a run's length (arXiv
-   * 2410.21676).
-   */
+  /** The critical batch size grows with the square root of a run's length (arXiv 2410.21676). */
   private static int largestBatch(Draft run) {
     SectionReader v = run.values();
     double ofWorker = criticalTokens(run) / effectiveWorkers(run);
@@ -206,8 +203,8 @@ final class CrowdRules {
   }
 
   /**
-   * The total speed of those that will not have to wait. Machines that have yet to join may be
-   * worth one or all of them, so they count as the geometric mean.
+   * The total speed of the workers that will not be left idle. Machines that have yet to join may
+   * add up to anything from one worker to all, so they count as the geometric mean of the two.
    */
   static double effectiveWorkers(Draft run) {
     if (run.hasMachine() && run.machine().layout() == Known.Layout.OTHER_NODES) {
@@ -228,7 +225,7 @@ final class CrowdRules {
     return run.is(WEIGHT, BY_AGREEMENT);
   }
 
-  /** The others have weights of their own, or pushes that cannot be compared. */
+  /** Whether weights by agreement suit the run: it has no other weights, and comparable pushes. */
   static boolean suits(Draft run) {
     return (TuningRules.countsTokens(run) || isScript(run))
         && (run.hasServer() ? TuningRules.choosesMerging(run) : hasUsualPeers(run))
@@ -246,7 +243,7 @@ final class CrowdRules {
     return isOversubscribed(run) && (byAgreement(run) || TuningRules.scalesRate(run));
   }
 
-  /** Whoever names a schedule for common rounds expects their plain mean, as in FedAvg. */
+  /** A user who names a schedule of rounds expects their plain mean, as in FedAvg. */
   static boolean hasUsualRounds(Draft run) {
     return run.isOpen(TuningRules.SCHEDULE) || run.is(TuningRules.SCHEDULE, "by-cost");
   }
@@ -282,9 +279,7 @@ final class CrowdRules {
         || SimulationSection.limitsBandwidth(run.values());
   }
 
-  /**
-   * Whether a synchronous run leaves its rounds to the scheduler, and its pushes are plain ones.
-   */
+  /** Whether the scheduler sets a synchronous run's rounds, and each round is one exchange. */
   static boolean mayOverlapRounds(Draft run) {
     return run.hasStrategy("sync")
         && byAgreement(run)

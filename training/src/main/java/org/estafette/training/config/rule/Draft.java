@@ -106,7 +106,7 @@ public final class Draft {
     return given.has(key) || given.has(ChosenMethods.asOption(key));
   }
 
-  /** The same, unless the value is only what a run has saved. */
+  /** As {@link #isGiven}, but a value that a run has only saved does not count. */
   boolean isSet(String key) {
     return given.isSet(key);
   }

@@ -99,9 +99,7 @@ final class FineTuneRules {
             || (run.isSet(RANK) && run.values().get(ModelSection.LORA_RANK) > 0));
   }
 
-  /**
-   * Whether the run is a fine-tune of few steps. All weights on plain text are not taken for one.
-   */
+  /** Whether the run is a short fine-tune. Training all weights on plain text does not count. */
   static boolean isShort(Draft run) {
     return run.hasModel()
         && run.hasData()
@@ -113,7 +111,7 @@ final class FineTuneRules {
     return run.model().adapterRank() == 0 && run.is("model.adapter", "");
   }
 
-  /** Whoever sets the batch means sequences that fill the context. */
+  /** A user who sets the batch expects sequences that fill the context. */
   private static boolean packsLessThanContext(Draft run) {
     return run.data().examples()
         && !run.isSet("model.batch")

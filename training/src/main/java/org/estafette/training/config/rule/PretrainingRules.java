@@ -20,7 +20,7 @@ final class PretrainingRules {
   /** The most tokens that are computed at once. Longer steps accumulate their gradient. */
   private static final int MOST_AT_ONCE = 1 << 14;
 
-  /** From so many tokens on, orthogonalising all matrices is a small part of a step. */
+  /** From this many tokens per step on, orthogonalising all matrices is a small part of a step. */
   private static final int LONG_STEP = 1 << 14;
 
   /** From this width on, 16 bits save more than their conversions cost. */
@@ -96,7 +96,7 @@ final class PretrainingRules {
                 && (run.machine().onGpu() || RateRules.width(run) >= WIDE)));
   }
 
-  /** As in GPT-3 from 125 million parameters on, and in GPT-2 below that. The smallest is ours. */
+  /** GPT-3's context from 125 million parameters on, GPT-2's from 10 million, and else 256. */
   private static int context(Draft run) {
     long size = run.model().parameters();
     return Math.min(
@@ -108,19 +108,19 @@ final class PretrainingRules {
     return 6.0 * run.model().parameters() * run.values().get(RunKeys.TOKENS);
   }
 
-  /** The fit of DeepSeek LLM, which gives a run that is short for its model too few steps. */
+  /** DeepSeek LLM's scaling law for the batch, capped so that a short run keeps enough steps. */
   private static long stepTokens(Draft run) {
     return Math.round(
         Math.min(0.292 * Math.pow(computation(run), 0.3271), CrowdRules.criticalTokens(run)));
   }
 
-  /** One worker's share of such a step. */
+  /** The sequences that one worker contributes to a step of {@link #stepTokens}. */
   private static int sequences(Draft run) {
     double tokens = stepTokens(run) / Math.max(1, CrowdRules.effectiveWorkers(run));
     return (int) Math.max(1, Math.round(tokens / run.values().get(ModelSection.CONTEXT)));
   }
 
-  /** The fit of DeepSeek LLM. */
+  /** DeepSeek LLM's scaling law for the learning rate. */
   static double rate(Draft run) {
     return twoDigits(0.3118 * Math.pow(computation(run), -0.125));
   }

@@ -36,7 +36,8 @@ final class RateRules {
   private static final int MUON_WIDTH = 64;
 
   /**
-   * Fitted to the best rates of GPTs of up to 0.4 million parameters, in runs of up to 8,000 steps.
+   * Longer runs get a lower rate. Fitted to GPTs of up to 0.4 million parameters, in runs of up to
+   * 8,000 steps.
    */
   private static final double STEPS_AT_FULL_RATE = 150;
 
@@ -71,7 +72,7 @@ final class RateRules {
                   "this loss needs a different learning rate from cross-entropy"),
               factor(RewardRules::gainOfBatch, "a step on more problems is less noisy")));
 
-  /** Tuning applies it once it has chosen the optimizer, if the rate is still open. */
+  /** Tuning applies this rule once it has chosen the optimizer, if the rate is still open. */
   static final Rule MUON =
       compute(
               RATE,
@@ -122,9 +123,7 @@ final class RateRules {
         : 1;
   }
 
-  /**
-   * Lowers the rate for tiny steps in runs whose weights do not do that, as those by agreement do.
-   */
+  /** Lowers the rate for tiny steps, unless weights by agreement already damp such steps. */
   static double shareOfSmallSteps(Draft run) {
     long tokens = TuningRules.stepTokens(run);
     boolean applies =
@@ -162,8 +161,8 @@ final class RateRules {
   }
 
   /**
-   * The best rate falls as a run gets longer. In short rounds the outer rate sees to that. A slow
-   * link leaves a worker on its own for tens of steps, whose noise no later mean takes back.
+   * The best rate falls as a run gets longer. With short rounds, the outer rate makes up for that.
+   * On a slow link a worker takes tens of steps alone, and averaging cannot undo their noise.
    */
   private static double shareForLongRounds(Draft run) {
     // The rate must not jump when a resume extends a run, or opens it to other machines.
@@ -182,7 +181,7 @@ final class RateRules {
     return Math.clamp(Math.cbrt(full / steps), LEAST_SHARE_OF_RATE, 1);
   }
 
-  /** That of a model without a config.json; 0 if it does not tell. */
+  /** The width of a model without a config.json; 0 if its provider does not tell. */
   static int width(Draft run) {
     SectionReader v = run.values();
     return MethodKind.MODEL

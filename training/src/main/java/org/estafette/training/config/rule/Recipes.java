@@ -47,7 +47,7 @@ final class Recipes {
         .getConfig("estafette");
   }
 
-  /** A value that is the default anyway leaves its key open for the model's or the data's rules. */
+  /** A recipe's value that equals the default leaves its key open for the later rules. */
   private static Stream<Rule> rules(String name) {
     Config recipe = read(name);
     return recipe.entrySet().stream()

@@ -27,7 +27,7 @@ record Reopening(String key, Object alone, Object shared) {
     return Rule.replace(key, _ -> true, _ -> shared, REASON);
   }
 
-  /** A run saves values and not who chose them, so the value must tell. */
+  /** A run saves values without their source, so the value alone must show that a rule chose it. */
   private boolean wasChosen(Draft run) {
     Settings begun = run.situation().begun();
     return begun != null

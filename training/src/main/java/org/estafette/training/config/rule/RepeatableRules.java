@@ -12,8 +12,9 @@ import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.Settings;
 
 /**
- * Keeps the clock out of a lone worker's run with rewards. Each exchange rounds the parameters, and
- * one other bit soon draws other answers, so the rounds must always end at the same steps.
+ * Makes a lone worker's run with rewards independent of timing. Each exchange rounds the
+ * parameters, and a single changed bit soon samples other answers, so the rounds must always end at
+ * the same steps.
  */
 final class RepeatableRules {
   private static final List<Reopening> FIXED =

@@ -20,10 +20,10 @@ final class RewardRules {
   private static final int LARGE_BATCH = 8;
   private static final int FEWEST_STEPS = 16;
 
-  /** A CPU saves little with the large batch, which is worth fewer steps only in a long run. */
+  /** On a CPU the large batch saves little time, so it pays only from this many steps on. */
   private static final int STEPS_OF_LONG_RUN = 64;
 
-  /** Only this machine's user can name code for it, and a coordinator cannot. */
+  /** Only this machine's user may name code to run here. A coordinator sends just the names. */
   private static final List<Rule> OWN_FUNCTIONS =
       List.of(
           replace(
@@ -91,8 +91,8 @@ final class RewardRules {
   }
 
   /**
-   * Several CPUs make a larger batch together. Machines that may join do not count, since they may
-   * never come, and slow ones take a part of the batch.
+   * Several CPU workers form a larger batch together. Machines that may join do not count: they may
+   * never come, and slow ones take only a part of a batch.
    */
   private static int batchOfMachine(Draft run) {
     if (!redraws(run)
@@ -112,7 +112,7 @@ final class RewardRules {
         Long.highestOneBit(problems / FEWEST_STEPS / run.workers()), SMALL_BATCH, wanted);
   }
 
-  /** A rate that went on growing with the root of the batch was too high for 8 problems. */
+  /** The factor on the rate is fixed: one that grew with √batch was too high for 8 problems. */
   static double gainOfBatch(Draft run) {
     return hasRewards(run) && redraws(run) && run.values().get(ModelSection.BATCH) >= MEDIUM_BATCH
         ? 1.4

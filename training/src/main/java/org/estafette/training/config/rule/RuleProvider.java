@@ -26,9 +26,7 @@ public interface RuleProvider {
     return List.of();
   }
 
-  /**
-   * The sections that, like the model's, decide which choices of tuning count as the usual ones.
-   */
+  /** Sections that, like {@code model}, decide which choices of tuning count as the usual ones. */
   default List<String> shapingSections() {
     return List.of();
   }
@@ -43,7 +41,7 @@ public interface RuleProvider {
     return List.of();
   }
 
-  /** Whether it weighs the pushes of this run itself. */
+  /** Whether the extension weighs the pushes of this run itself. */
   default boolean hasOwnWeights(Draft run) {
     return false;
   }
@@ -53,7 +51,7 @@ public interface RuleProvider {
     return hasOwnWeights(run);
   }
 
-  /** Those rules of all extensions. */
+  /** The rules that {@code part} selects, from all extensions. */
   static List<Rule> ofAll(Function<RuleProvider, List<Rule>> part) {
     return Extensions.all(RuleProvider.class).stream().map(part).flatMap(List::stream).toList();
   }

@@ -17,9 +17,7 @@ import org.estafette.training.config.setting.Setting;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.config.setting.Source;
 
-/**
- * Decides whether {@link TuningRules} apply, and recognises their choices in a run that has begun.
- */
+/** Decides whether {@link TuningRules} apply, and recognises their choices in a resumed run. */
 public final class Tuning {
   private static final String KEY = RunKeys.TUNING.name();
 
@@ -125,8 +123,8 @@ public final class Tuning {
       return Settings.NONE;
     }
     List<Rule> rules = rulesOf(run.tree());
-    // A key with its default's value was left open: a folder lists them all.
-    // A run that has begun without a scaled rate keeps the weights that go with that.
+    // A run's folder lists every key, so a key with its default value counts as open. A run that
+    // began without a scaled learning rate keeps the weights that suit an unscaled one.
     Settings fixed =
         Settings.of(run.tree(), Source.BEGUN_RUN)
             .filter(s ->

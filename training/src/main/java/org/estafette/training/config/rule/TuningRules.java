@@ -35,7 +35,7 @@ public final class TuningRules {
   /** The largest rate / (1 − momentum) that does not overshoot in rounds of a few steps. */
   private static final double GAIN = 2;
 
-  /** Tokens; with larger steps the usual momentum and decay do better. */
+  /** A step is small below this many tokens. Larger steps do better with the usual momentum. */
   static final int SMALL_STEP = 128;
 
   static final String COUNT = "local-steps.count";
@@ -287,7 +287,7 @@ public final class TuningRules {
     return run.hasServer() ? 3 : 2;
   }
 
-  /** Other models count rows, whose size only the data tells. */
+  /** Whether the model trains on tokens. Others count rows, whose size depends on the data. */
   public static boolean countsTokens(Draft run) {
     return Stream.of("gpt", "llama", "pretrained").anyMatch(kind -> run.is("model.kind", kind));
   }
@@ -317,12 +317,12 @@ public final class TuningRules {
     return isFineTuning(run) && choosesMerging(run) && hasPlainRule(run);
   }
 
-  /** Another outer rule lengthens the steps itself. */
+  /** Whether the outer rule is plain SGD. Any other rule lengthens the steps itself. */
   private static boolean hasPlainRule(Draft run) {
     return run.isOpen("outer.rule") || run.is("outer.rule", "sgd");
   }
 
-  /** Not if the user says how pushes are combined, or if they must be a plain mean. */
+  /** Whether tuning decides how pushes are combined: not if the user or a method fixes that. */
   static boolean choosesMerging(Draft run) {
     return (isAsync(run) || run.hasStrategy("sync"))
         && Extensions.all(RuleProvider.class).stream().noneMatch(other -> other.needsMean(run))
@@ -333,8 +333,8 @@ public final class TuningRules {
   }
 
   /**
-   * Rewards and some extensions have weights of their own, and a script may not follow our
-   * schedule.
+   * Whether the learning rate grows with the workers. It does not with rewards or an extension's
+   * own weights, nor for a script, which may ignore our schedule.
    */
   static boolean scalesRate(Draft run) {
     return addsSteps(run)
@@ -380,7 +380,10 @@ public final class TuningRules {
     return run.hasStrategy("relay") && !MailboxRules.isOfPeers(run);
   }
 
-  /** Such vectors cannot be compressed. A user's class is not loaded to find out. */
+  /**
+   * Whether a round may take several exchanges, whose vectors cannot be compressed. A user's
+   * optimizer is not loaded to find out.
+   */
   static boolean mayHavePhases(Draft run) {
     if (!run.hasStrategy("sync")) {
       return false;
@@ -397,7 +400,7 @@ public final class TuningRules {
     return MethodKind.OUTER.methods().find(run.values().text("outer.rule"));
   }
 
-  /** The momentum that the user brings to a rule whose steps it lengthens; otherwise 0. */
+  /** The momentum of the user's outer rule, if it lengthens that rule's steps; otherwise 0. */
   private static double outerMomentum(Draft run) {
     if (!run.isGiven("outer.rule") || !run.hasServer() || outerRule(run).isEmpty()) {
       return 0;

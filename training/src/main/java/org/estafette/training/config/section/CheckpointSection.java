@@ -7,12 +7,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionReader;
 
-/**
- * {@code estafette.checkpoint}.
- *
- * @param keep how many of the newest are kept
- * @param older how many older ones are kept at most
- */
+/** {@code estafette.checkpoint}: keeps the newest {@code keep}, and up to {@code older} more. */
 public record CheckpointSection(Duration every, int keep, int older) {
   private static final int USUAL_KEEP = 3;
   private static final int USUAL_OLDER = 6;

@@ -5,12 +5,7 @@ import org.estafette.algorithm.method.Scope;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionReader;
 
-/**
- * {@code estafette.faults}.
- *
- * @param enabled whether faults may be injected
- * @param plan file of a fault plan; empty for none
- */
+/** {@code estafette.faults}. {@code plan} is the file of a fault plan; empty for none. */
 public record FaultsSection(boolean enabled, String plan) {
   private static final Option<Boolean> ENABLED =
       Option.flag(

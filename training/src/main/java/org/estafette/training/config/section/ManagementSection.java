@@ -7,11 +7,7 @@ import org.estafette.algorithm.method.Scope;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.SectionReader;
 
-/**
- * {@code estafette.management}.
- *
- * @param port empty for "auto": 8558, or a free port if that is in use
- */
+/** {@code estafette.management}. An empty port is "auto": 8558, or a free one if that is in use. */
 public record ManagementSection(
     boolean enabled,
     String host,

@@ -36,9 +36,7 @@ public record Processors(
     JAVA,
     TORCH;
 
-    /**
-     * @throws ConfigException if there is none of that name
-     */
+    /** Throws a {@link ConfigException} if there is no engine of that name. */
     public static Engine named(String name) {
       if (ENGINE.read(name) == null) {
         throw new ConfigException("--engine " + name + " (expected auto, java or torch)");
@@ -52,7 +50,6 @@ public record Processors(
     }
   }
 
-  /** The CPU alone. */
   public static final Processors CPU = new Processors("cpu", ComputePrecision.FLOAT32);
 
   private static final Option<String> ENGINE =
@@ -137,9 +134,7 @@ public record Processors(
         v.get(GPU_SHARE));
   }
 
-  /**
-   * @throws ConfigException if this is no value for {@code --memory}
-   */
+  /** Refuses a wrong value of {@code --memory}. */
   public static void checkMemory(String given) {
     if (MEMORY.read(given) == null) {
       throw new ConfigException("--memory " + given + " (expected " + SIZE + ", or auto)");

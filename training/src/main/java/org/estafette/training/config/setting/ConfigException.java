@@ -7,12 +7,10 @@ package org.estafette.training.config.setting;
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** With a message for the user. */
   public ConfigException(String message) {
     super(message);
   }
 
-  /** With a message for the user and its cause. */
   public ConfigException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -1,10 +1,6 @@
 package org.estafette.training.config.setting;
 
-/**
- * Why a value was chosen.
- *
- * @param text for users, to follow "key = value:"
- */
+/** Why a value was chosen. Users see the text after "key = value:". */
 public record Reason(Kind kind, String text) {
   /** The kinds of choice, which differ in how they are shown and kept. */
   public enum Kind {

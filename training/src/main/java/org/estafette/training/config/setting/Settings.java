@@ -144,10 +144,7 @@ public final class Settings {
     return new Settings(rest, left);
   }
 
-  /**
-   * The same sources for another form of the values. A key that only {@code other} has is a
-   * default.
-   */
+  /** The same sources for another form of the values. A key only in {@code other} is a default. */
   public Settings withValues(Config other) {
     Map<String, Setting> all = new TreeMap<>();
     entries.forEach((key, setting) -> {

@@ -14,11 +14,7 @@ public final class WholeNumber {
 
   private WholeNumber() {}
 
-  /**
-   * The number.
-   *
-   * @throws NumberFormatException if the text is not a whole number, or too large
-   */
+  /** Throws a {@link NumberFormatException} if the text is not a whole number, or too large. */
   public static long parse(String text) {
     Matcher form = FORM.matcher(text.strip());
     if (form.matches()) {

@@ -18,9 +18,7 @@ final class BatchSteps implements StepSource<StepInput> {
   private Batch.Tokens batch;
   private int count;
 
-  /**
-   * @param batchSize the samples of a whole step
-   */
+  /** {@code batchSize} is the number of samples of a whole step. */
   BatchSteps(BatchSource batches, Dataset data, int batchSize, TorchObjective objective) {
     this.batches = batches;
     this.data = data;

@@ -9,11 +9,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleBiFunction;
 import org.estafette.training.machine.DeviceProof;
 
-/**
- * Ranks the precisions of a GPU by the time that each takes on it.
- *
- * <p>Some cards only emulate what they claim to support.
- */
+/** Ranks a GPU's precisions by their measured time, since some cards only emulate one. */
 final class PrecisionRanking {
   /**
    * The factor by which a precision must be faster than bfloat16 to be preferred: float16 can
@@ -24,10 +20,7 @@ final class PrecisionRanking {
 
   private PrecisionRanking() {}
 
-  /**
-   * The device in each precision that it can compute, the best first. The machine remembers the
-   * times.
-   */
+  /** The device in each precision that it can compute, the fastest first. The times are cached. */
   static List<TorchDevice> of(TorchProcess process, TorchDevice device) {
     return rank(process, device, DeviceProof::seconds);
   }

@@ -40,9 +40,7 @@ record Recipe(
         config, vector, adapters, rows, run.model().accumulate(), !BaseSettings.isPretrained(run));
   }
 
-  /**
-   * @param stored the tensors of the base; none if all weights are trained
-   */
+  /** {@code stored} are the tensors of the frozen base; none if all weights are trained. */
   Map<String, Object> request(List<TensorSpec> stored) {
     List<TensorSpec> tensors = vector.tensors();
     Set<String> trained = tensors.stream().map(TensorSpec::name).collect(Collectors.toSet());

@@ -41,11 +41,7 @@ final class Replica implements AutoCloseable {
     }
   }
 
-  /**
-   * What the steps of a round have given.
-   *
-   * @param gradientNorm of the last step, before clipping
-   */
+  /** The losses of a round's steps, and the last step's gradient norm before clipping. */
   record Steps(double[] losses, double gradientNorm) {}
 
   /** Beside a longer step, a round trip is nothing, and a pause should not wait for two steps. */

@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
  * assigned to workers in turn.
  */
 public final class TorchDevices implements AutoCloseable {
-  /**
-   * @param freeBytes of a GPU, when it was chosen
-   */
+  /** {@code freeBytes} is what a GPU had free when it was chosen. */
   record Proved(TorchDevice device, long freeBytes) {}
 
   private final Path python;

@@ -45,11 +45,7 @@ public final class TorchEngine implements Engine {
   private final List<TorchSession> sessions;
   private final Recipe recipe;
 
-  /**
-   * Starts nothing yet.
-   *
-   * @param mayRound whether a device that runs out of memory may round the frozen weights
-   */
+  /** Starts nothing yet. With {@code mayRound}, a device out of memory may quantize the base. */
   public TorchEngine(Setup setup, TorchDevices devices, boolean mayRound) {
     this.setup = setup;
     this.config = setup.plan().config();

@@ -11,10 +11,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
-/**
- * A replica as a {@link Model} on the CPU, for validation and for the optimizers that only Java
- * has.
- */
+/** A replica as a CPU {@link Model}, for validation and for optimizers that only Java has. */
 final class TorchModel implements Model {
   private final Replica replica;
   private final Layout layout;

@@ -70,11 +70,7 @@ sealed interface TorchObjective {
     }
   }
 
-  /**
-   * GRPO on groups of answers.
-   *
-   * @param reference null without a KL term
-   */
+  /** GRPO on groups of answers. {@code reference} is null without a KL term. */
   record Groups(Grpo method, @Nullable Float32Vector reference) implements TorchObjective {
     @Override
     public void select(TorchProcess process) {

@@ -13,6 +13,7 @@ import org.estafette.memory.StoredWeights;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.process.EngineProcess;
+import org.estafette.training.process.ProcessFailure;
 import org.estafette.training.python.EngineCode;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,11 +48,7 @@ final class TorchProcess implements AutoCloseable {
     return python;
   }
 
-  /**
-   * The versions of Python and the libraries.
-   *
-   * @throws ProcessFailure if they cannot be imported
-   */
+  /** The versions of Python and the libraries; a {@link ProcessFailure} if an import fails. */
   Map<String, String> versions() {
     Map<String, String> versions = new TreeMap<>();
     greeting()
@@ -74,11 +71,7 @@ final class TorchProcess implements AutoCloseable {
     return greeting;
   }
 
-  /**
-   * Has it drop its model and its replicas, and take a device.
-   *
-   * @return the bytes that are free on a GPU
-   */
+  /** Drops the process's model and replicas, selects a device, and returns a GPU's free bytes. */
   long use(TorchDevice device, int threads) {
     return ask(Map.of(
             "op",
@@ -109,11 +102,7 @@ final class TorchProcess implements AutoCloseable {
             safer.options()));
   }
 
-  /**
-   * Gives it a model in place of the one that it has. Its replicas stay.
-   *
-   * @param base null if all weights are trained
-   */
+  /** Replaces the process's model and keeps its replicas. A null base trains all weights. */
   Built build(Recipe recipe, @Nullable StoredWeights base, Passes passes) {
     JsonNode built = ask(recipe.request(base == null ? List.of() : base.layout().tensors()));
     int group = 0;
@@ -188,10 +177,7 @@ final class TorchProcess implements AutoCloseable {
     };
   }
 
-  /**
-   * A failure's message without the number of the process, so that a second search has the same
-   * words.
-   */
+  /** A failure's message without the process id, so that a second search gets the same words. */
   static String cause(RuntimeException e) {
     return String.valueOf(e.getMessage()).replaceFirst(" \\(pid \\d+\\)", "");
   }

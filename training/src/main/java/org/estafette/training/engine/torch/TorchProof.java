@@ -24,9 +24,7 @@ import org.estafette.training.python.Gpus;
 final class TorchProof {
   private TorchProof() {}
 
-  /**
-   * @param process has no model that is still needed
-   */
+  /** Replaces the process's model, which must no longer be needed. */
   static DeviceProof of(TorchProcess process, TorchDevice device) {
     List<String> identity =
         new ArrayList<>(

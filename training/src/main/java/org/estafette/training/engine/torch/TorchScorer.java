@@ -23,10 +23,7 @@ import org.estafette.training.model.ModelSpec;
 import org.estafette.training.process.ProcessFailure;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates and samples on the engine's device. If the process is lost, it tries once with a new
- * one.
- */
+/** Validates and samples on the engine's device. A lost process is replaced once. */
 final class TorchScorer implements LocalScorer {
   private final TorchSession session;
   private final ModelSpec spec;

@@ -25,6 +25,7 @@ import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Topic;
 import org.estafette.training.engine.Engine;
+import org.estafette.training.process.ProcessFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,9 +74,7 @@ final class TorchSession implements AutoCloseable {
   private int roundings;
   private int replicas;
 
-  /**
-   * @param index of the device
-   */
+  /** {@code index} selects one of the devices. */
   TorchSession(
       TorchDevices devices,
       int index,

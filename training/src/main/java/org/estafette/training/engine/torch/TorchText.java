@@ -15,11 +15,7 @@ public final class TorchText implements AutoCloseable {
   private final TorchSession session;
   private final TextGenerator generator;
 
-  /**
-   * Loads the model onto the first device.
-   *
-   * @param context the most tokens that it reads at once
-   */
+  /** Loads the model onto the first device. It reads at most {@code context} tokens at once. */
   public TorchText(
       TorchDevices devices, MappedModel weights, int context, int threads, Consumer<Notice> notices)
       throws IOException {

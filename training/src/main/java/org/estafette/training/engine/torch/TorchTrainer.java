@@ -96,10 +96,7 @@ final class TorchTrainer implements LocalTrainer {
     this.cpu = cpu;
   }
 
-  /**
-   * Takes the vector that overlap needs at once, and in shared memory, which speeds up all
-   * exchanges.
-   */
+  /** Allocates the vector for overlap now, in shared memory, which speeds up all exchanges. */
   void expectOverlap() {
     transit = replica.share(dimension);
     sharesMemory = transit != null;

@@ -26,9 +26,7 @@ final class Traces {
     this.proof = proof;
   }
 
-  /**
-   * @param engine answers the request, if that is new
-   */
+  /** The cached trace for a request. The {@code engine} is asked only if there is none. */
   synchronized MemoryTrace of(Map<String, Object> request, Supplier<JsonNode> engine) {
     return known.computeIfAbsent(
         proof.noteOn(Uncheck.get(() -> SORTED.writeValueAsString(request))),

@@ -1,9 +1,4 @@
 package org.estafette.training.record.summary;
 
-/**
- * Training in rounds that were later discarded.
- *
- * @param steps local steps
- * @param tokens tokens
- */
+/** The local steps and tokens of rounds that were later discarded. */
 public record DiscardedWork(long steps, long tokens) {}

@@ -23,12 +23,10 @@ public enum FindingKind {
   SCRIPT_FAILED,
   DATA_REPEATED;
 
-  /** A finding of this kind. */
   public Verdict.Finding of(String text) {
     return new Verdict.Finding(key(), text);
   }
 
-  /** Whether a finding is of this kind. */
   public boolean is(Verdict.Finding finding) {
     return key().equals(finding.kind());
   }

@@ -12,7 +12,6 @@ import org.estafette.platform.Platform;
  * @param memoryBytes physical memory
  */
 public record MachineInfo(String os, String architecture, int processors, long memoryBytes) {
-  /** This machine. */
   public static MachineInfo here() {
     Machine machine = Platform.current().machine();
     long memory = Platform.current().memory().total().orElse(0);

@@ -20,10 +20,8 @@ public record Pushes(
     long merged,
     SortedMap<String, Long> refused,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BytesPerToken bytesPerToken) {
-  /** No pushes yet. */
   public static final Pushes NONE = new Pushes(0, 0, Map.of());
 
-  /** Copies the map. */
   public Pushes {
     refused = Collections.unmodifiableSortedMap(new TreeMap<>(refused));
   }
@@ -33,7 +31,6 @@ public record Pushes(
     this(accepted, merged, new TreeMap<>(refused), null);
   }
 
-  /** A copy with traffic figures. */
   public Pushes with(@Nullable BytesPerToken cost) {
     return new Pushes(accepted, merged, refused, cost);
   }
@@ -43,7 +40,6 @@ public record Pushes(
     return refused.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Number of all pushes. */
   public long total() {
     return accepted + merged + refusals();
   }

@@ -8,6 +8,5 @@ package org.estafette.training.record.summary;
  * @param max largest
  */
 public record Staleness(double mean, long max) {
-  /** No pushes yet. */
   public static final Staleness NONE = new Staleness(0, 0);
 }

@@ -3,14 +3,8 @@ package org.estafette.training.record.summary;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
-/**
- * What a user must know before relying on a run's model.
- *
- * @param recommended the checkpoint to use
- * @param findings empty if nothing speaks against the run
- */
+/** What a user must know before relying on a run's model: the checkpoint to use, and findings. */
 public record Verdict(Recommended recommended, List<Finding> findings) {
-  /** Copies the list. */
   public Verdict {
     findings = List.copyOf(findings);
   }

@@ -20,7 +20,6 @@ public record WorkerDoubt(
     String reason,
     @Nullable Long goodVersion,
     @Nullable String checkpoint) {
-  /** The same with that good checkpoint. */
   public WorkerDoubt withCheckpoint(@Nullable String good) {
     return new WorkerDoubt(worker, host, reason, goodVersion, good);
   }
@@ -35,11 +34,7 @@ public record WorkerDoubt(
     return name() + ": " + reason;
   }
 
-  /**
-   * What that means for the model.
-   *
-   * @param folder the run's, as the reader would write it
-   */
+  /** What the doubt means for the model, with the run's folder as the reader would type it. */
   public String advice(String folder) {
     if (goodVersion == null) {
       return "None of its pushes is in the model. Check that machine and its settings.";

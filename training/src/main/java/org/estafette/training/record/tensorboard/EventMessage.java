@@ -50,12 +50,7 @@ final class EventMessage {
     return new EventMessage().fixed64(1, wallTime).varint(2, step).bytes(7, session).bytes();
   }
 
-  /**
-   * Scalars of one step.
-   *
-   * @param wallTime seconds since 1970
-   * @param step at least 0
-   */
+  /** Scalars of one step, which is at least 0. {@code wallTime} is in seconds since 1970. */
   static byte[] scalars(double wallTime, long step, Map<String, Double> values) {
     EventMessage summary = new EventMessage();
     values.forEach((tag, value) ->
@@ -68,13 +63,7 @@ final class EventMessage {
         .bytes();
   }
 
-  /**
-   * A text of one step, for the text plugin.
-   *
-   * @param wallTime seconds since 1970
-   * @param step at least 0
-   * @param markdown the text
-   */
+  /** A text for the text plugin, with step and time as in {@link #scalars}. */
   static byte[] text(double wallTime, long step, String tag, String markdown) {
     EventMessage plugin = new EventMessage().bytes(1, utf8("text"));
     EventMessage metadata = new EventMessage().bytes(1, plugin.bytes()).varint(4, TENSOR);
