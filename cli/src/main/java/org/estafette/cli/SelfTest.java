@@ -22,7 +22,7 @@ import org.estafette.training.checkpoint.CheckpointStore;
 import org.jspecify.annotations.Nullable;
 
 /** {@code doctor --self-test}: proves that this machine computes, stores and trains correctly. */
-final class SelfTest {
+record SelfTest(SelfTestReport report, CheckFolder folder) {
   private static final String RUN = "run";
   private static final int WORKERS = 2;
 
@@ -41,14 +41,6 @@ final class SelfTest {
   /** Returns what it has found, or throws. */
   private interface Step {
     String run() throws IOException;
-  }
-
-  private final SelfTestReport report;
-  private final CheckFolder folder;
-
-  private SelfTest(SelfTestReport report, CheckFolder folder) {
-    this.report = report;
-    this.folder = folder;
   }
 
   /** Prints the report, and returns the exit status. */
@@ -157,11 +149,7 @@ final class SelfTest {
     return judge(summary);
   }
 
-  /**
-   * Describes a run by its summary.
-   *
-   * @throws IOException unless every worker took part, none died, and the model has learned
-   */
+  /** Describes a run. Throws unless all workers took part, none died, and the model learned. */
   static String judge(JsonNode summary) throws IOException {
     double loss = summary.path("validation_loss").asDouble(Double.NaN);
     int workers = summary.path("worker_losses").path("each").size();

@@ -10,23 +10,13 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.format.tokenizer.ChatTokenizer;
 
 /** Writes examples as the model sees them, with the tokens that count marked. */
-final class ExamplePrinter {
+record ExamplePrinter(ChatTokenizer tokenizer, int context, boolean colour) {
   private static final String GREEN = "\u001b[32m";
   private static final String FAINT = "\u001b[2m";
   private static final String RESET = "\u001b[0m";
 
   /** How much of what is cut off is shown. */
   private static final int CUT_TOKENS = 200;
-
-  private final ChatTokenizer tokenizer;
-  private final int context;
-  private final boolean colour;
-
-  ExamplePrinter(ChatTokenizer tokenizer, int context, boolean colour) {
-    this.tokenizer = tokenizer;
-    this.context = context;
-    this.colour = colour;
-  }
 
   void print(EncodedRecord record, PrintStream out) {
     for (int side = 0; side < record.sides().size(); side++) {

@@ -20,14 +20,20 @@ import org.estafette.training.run.RunParts;
 import org.estafette.training.score.Scoring;
 import org.jspecify.annotations.Nullable;
 
-/** Measures one model for {@code evaluate}, and prints the result. */
-public final class Evaluation {
+/**
+ * Measures one model for {@code evaluate}, and prints the result.
+ *
+ * @param parts the model's run, with the data that is to be measured
+ * @param limit the most batches that are measured
+ * @param asked what the user wants beside the loss, or in its place
+ */
+public record Evaluation(
+    RunParts parts, long limit, Path model, Asked asked, ScoreOptions score, boolean json) {
   /** Options of {@code evaluate}, and the measuring of the models that an extension knows. */
   public interface Provider extends OptionProvider {
     /**
-     * Refuses a model that does not suit the options, before its data is read.
-     *
-     * @param run empty if the model comes from none
+     * Refuses a model that does not suit the options, before its data is read. {@code run} is empty
+     * if the model comes from no run.
      */
     default void check(Path model, Optional<RunConfig> run) {}
 
@@ -41,45 +47,8 @@ public final class Evaluation {
   /** The values of {@code --score}, {@code --gradients} and {@code --base-format}. */
   public record Asked(boolean score, boolean gradients, Optional<String> baseFormat) {}
 
-  /**
-   * What an extension adds to the result.
-   *
-   * @param fields the JSON of each, by name
-   * @param lines the same as text
-   */
+  /** What an extension adds to the result: JSON values by name, and the same as lines of text. */
   public record Details(Map<String, String> fields, List<String> lines) {}
-
-  private final RunParts parts;
-  private final long limit;
-  private final Path model;
-  private final Asked asked;
-  private final ScoreOptions score;
-  private final boolean json;
-
-  Evaluation(
-      RunParts parts, long limit, Path model, Asked asked, ScoreOptions score, boolean json) {
-    this.parts = parts;
-    this.limit = limit;
-    this.model = model;
-    this.asked = asked;
-    this.score = score;
-    this.json = json;
-  }
-
-  /** The model's run, with the data that is to be measured. */
-  public RunParts parts() {
-    return parts;
-  }
-
-  /** The most batches that are measured. */
-  public long limit() {
-    return limit;
-  }
-
-  /** What the user wants beside the loss, or in its place. */
-  public Asked asked() {
-    return asked;
-  }
 
   /**
    * Prints the loss of these parameters, or the score of their answers.
@@ -107,11 +76,7 @@ public final class Evaluation {
     }
   }
 
-  /**
-   * Prints what has been measured.
-   *
-   * @param ofAverage loss of the running mean of the parameters; NaN if there is none
-   */
+  /** Prints the result. {@code ofAverage} is the loss of the parameters' running mean, or NaN. */
   public void print(Measurement measured, double ofAverage, Details details) {
     Dataset dataset = parts.dataset();
     double bytes = dataset.newBatch(1) instanceof Batch.Tokens ? dataset.bytesPerToken() : 0;

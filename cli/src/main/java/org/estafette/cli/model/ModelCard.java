@@ -1,7 +1,6 @@
 package org.estafette.cli.model;
 
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +22,7 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.config.setting.DecimalText;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.summary.FineTuneResult;
@@ -84,7 +84,7 @@ final class ModelCard {
           training,
           "Adapters: LoRA of rank %d and alpha %s, merged into the weights",
           adapter.config().rank(),
-          number(adapter.config().alpha()));
+          DecimalText.plain(adapter.config().alpha()));
       BaseFormat.of(model)
           .ifPresent(format -> add(training, "Base: rounded to %s for training", format));
     }
@@ -129,7 +129,7 @@ final class ModelCard {
         training,
         "Optimizer: %s at a peak rate of %s, with the schedule %s",
         code(run.inner().optimizer().name()),
-        number(run.inner().rate()),
+        DecimalText.plain(run.inner().rate()),
         code(run.schedule().kind().name()));
     add(
         training,
@@ -206,10 +206,6 @@ final class ModelCard {
 
   private static void add(List<String> lines, String format, Object... values) {
     lines.add("- " + String.format(Locale.ROOT, format, values));
-  }
-
-  private static String number(double value) {
-    return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
   }
 
   private static String dataName(String location) {

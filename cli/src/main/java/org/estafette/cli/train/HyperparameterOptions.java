@@ -13,6 +13,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.config.setting.DecimalText;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -61,11 +62,7 @@ public final class HyperparameterOptions {
   Map<String, String> given() {
     Map<String, String> given = new LinkedHashMap<>();
     if (rate != null) {
-      String number =
-          Double.isFinite(rate)
-              ? BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString()
-              : rate.toString();
-      given.put(RATE, "--lr " + number);
+      given.put(RATE, "--lr " + (Double.isFinite(rate) ? DecimalText.plain(rate) : rate));
     }
     if (batch != null) {
       given.put(BATCH, "--batch " + batch);
@@ -79,11 +76,7 @@ public final class HyperparameterOptions {
     return given;
   }
 
-  /**
-   * Refuses values that no run can have, and a key that is given twice.
-   *
-   * @param typed the keys of {@code --set}
-   */
+  /** Refuses impossible values, and a key that is also among the {@code typed} ones of --set. */
   void check(Set<String> typed) {
     Map<String, String> given = given();
     if (rate != null && !(rate > 0 && Double.isFinite(rate))) {

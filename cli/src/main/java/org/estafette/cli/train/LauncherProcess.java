@@ -44,37 +44,26 @@ final class LauncherProcess {
   private LauncherProcess() {}
 
   /**
-   * Returns when the run has ended.
+   * Returns the run's exit status when it has ended.
    *
    * @param hosts that take the place of the run's workers; null if there are none
-   * @param launch with the number of standby processes besides the one with the server
-   * @param program the user's training program; empty if workers train in their JVM
-   * @param repeated as {@link TrainCommand#repeated}
-   * @return the run's exit status
    */
   static int start(
+      TrainCommand train,
       OpenedRun run,
       @Nullable LocalHosts hosts,
-      Launch launch,
       boolean nodesOnly,
-      List<String> program,
       List<String> repeated,
-      boolean plain,
-      boolean json,
-      boolean verbose,
       PrintStream out)
       throws Exception {
+    Launch launch = train.launch();
     RunConfig config = run.config();
-    int standby = Objects.requireNonNull(launch.standby());
-    check(config, standby, launch.processes());
+    check(config, Objects.requireNonNull(launch.standby()), launch.processes());
     RunFolder folder = run.begin();
     int status = ExitStatus.UNEXPECTED.code();
     try {
       launch.write(folder);
-      status =
-          start(
-              folder, config, hosts, standby, nodesOnly, program, repeated, plain, json, verbose,
-              out);
+      status = supervise(train, folder, config, hosts, nodesOnly, repeated, out);
       return status;
     } finally {
       if (status != ExitStatus.OK.code() && status != ExitStatus.INTERRUPTED.code()) {
@@ -83,19 +72,16 @@ final class LauncherProcess {
     }
   }
 
-  private static int start(
+  private static int supervise(
+      TrainCommand train,
       RunFolder folder,
       RunConfig recorded,
       @Nullable LocalHosts hosts,
-      int standby,
       boolean nodesOnly,
-      List<String> program,
       List<String> repeated,
-      boolean plain,
-      boolean json,
-      boolean verbose,
       PrintStream out)
       throws Exception {
+    List<String> program = train.program().command;
     Optional<InvitedRun> invited = InvitedRun.prepare(recorded, folder);
     RunConfig config = RunSecrets.prepare(invited.map(InvitedRun::config).orElse(recorded), folder);
     // An existing summary would signal that the run is over.
@@ -107,16 +93,7 @@ final class LauncherProcess {
         ServerChildren servers =
             new ServerChildren(
                 folder,
-                options(
-                    config,
-                    folder,
-                    id,
-                    node.address(),
-                    driver.directory(),
-                    repeated,
-                    plain,
-                    json,
-                    verbose),
+                options(train, config, folder, id, node.address(), driver.directory(), repeated),
                 Notices.printer(out),
                 node::down);
         WorkerChildren workers =
@@ -128,7 +105,7 @@ final class LauncherProcess {
       });
       invited.ifPresent(
           run -> JoinLines.of(node.address(), run, folder, config).forEach(out::println));
-      servers.start(standby);
+      servers.start(Objects.requireNonNull(train.standby));
       if (!nodesOnly) {
         workers.start(hosts);
       }
@@ -156,15 +133,13 @@ final class LauncherProcess {
   }
 
   private static List<String> options(
+      TrainCommand train,
       RunConfig config,
       RunFolder folder,
       long id,
       String join,
       Path driver,
-      List<String> repeated,
-      boolean plain,
-      boolean json,
-      boolean verbose) {
+      List<String> repeated) {
     List<String> options =
         new ArrayList<>(
             List.of(
@@ -184,15 +159,7 @@ final class LauncherProcess {
     if (config.device().engine() != Processors.Engine.AUTO) {
       options.addAll(List.of("--engine", config.device().engine().toString()));
     }
-    if (plain) {
-      options.add("--plain");
-    }
-    if (json) {
-      options.add("--json");
-    }
-    if (verbose) {
-      options.add("--verbose");
-    }
+    options.addAll(train.outputOptions());
     options.add("--resume-with=" + SummaryPrinter.resumeArguments(folder, repeated));
     options.add("--repeated=" + SummaryPrinter.forShell(repeated));
     return options;

@@ -104,9 +104,7 @@ import picocli.CommandLine.Option;
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
     })
 public final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
-  /**
-   * A run chooses these keys anew at each start if they have their defaults, unless they are typed.
-   */
+  /** Each start chooses these keys anew while they have their defaults, unless they are typed. */
   private static final List<String> PINNED_BY_TYPING = List.of("cluster.host", "channel.mtu");
 
   @Mixin TrainingOptions options = new TrainingOptions();
@@ -401,17 +399,8 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
       return trainInProcesses(run, out);
     }
     if (standby != null) {
-      return LauncherProcess.start(
-          program.given() ? probeModel(run, out) : settled(setup, out),
-          setup.hosts(),
-          launch(),
-          nodesOnly,
-          program.command,
-          repeated(config),
-          options.plain,
-          options.json,
-          verbose,
-          out);
+      OpenedRun known = program.given() ? probeModel(run, out) : settled(setup, out);
+      return LauncherProcess.start(this, known, setup.hosts(), nodesOnly, repeated(config), out);
     }
     try (RunParts parts =
         setup.openParts(new ReadProgressPrinter(out, options.plain), Notices.printer(out))) {
@@ -458,9 +447,9 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
     return new Launch(Boolean.TRUE.equals(askedNodesOnly), processes, standby);
   }
 
-  /** What the command that resumes this run must repeat, because the configuration lacks it. */
-  List<String> repeated(RunConfig run) {
-    List<String> words = new ArrayList<>(launch().options());
+  /** The options that say how the run prints, as they are typed. */
+  List<String> outputOptions() {
+    List<String> words = new ArrayList<>();
     if (options.plain) {
       words.add("--plain");
     }
@@ -470,6 +459,13 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
     if (verbose) {
       words.add("--verbose");
     }
+    return words;
+  }
+
+  /** What the command that resumes this run must repeat, because the configuration lacks it. */
+  List<String> repeated(RunConfig run) {
+    List<String> words = new ArrayList<>(launch().options());
+    words.addAll(outputOptions());
     for (String key : PINNED_BY_TYPING) {
       String usual = ConfigReader.reference().getString("estafette." + key);
       if (run.isSet(key) && run.source().getString("estafette." + key).equals(usual)) {

@@ -13,12 +13,7 @@ import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.platform.Platform;
 
 /** File operations that can force their result to disk, with a crash point before each. */
-final class DurableFiles {
-  private final CrashPoints points;
-
-  DurableFiles(CrashPoints points) {
-    this.points = points;
-  }
+record DurableFiles(CrashPoints points) {
 
   /** Size and checksum of a written file. */
   record Written(long bytes, int crc32c) {}

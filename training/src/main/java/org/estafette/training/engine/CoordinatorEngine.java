@@ -11,16 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stands in on a machine that hosts a run, but cannot compute its model. The nodes train, and one
  * of them validates. It loads no weights.
+ *
+ * @param why this machine cannot compute the model, such as "qwen3_5 needs PyTorch"
  */
-public final class CoordinatorEngine implements Engine {
-  private final String why;
-
-  /**
-   * @param why this machine cannot compute the model, such as "qwen3_5 needs PyTorch"
-   */
-  public CoordinatorEngine(String why) {
-    this.why = why;
-  }
+public record CoordinatorEngine(String why) implements Engine {
 
   @Override
   public LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder) {

@@ -16,21 +16,14 @@ import org.estafette.training.process.Processes;
 import org.estafette.training.process.TrainerPlan;
 import org.jspecify.annotations.Nullable;
 
-/** Workers hand their rounds to the user's own program, which brings data, loss and optimizer. */
-public final class ScriptEngine implements Engine {
-  private final Setup setup;
-  private final @Nullable Processes processes;
-  private final @Nullable Engine scorers;
-
-  /**
-   * @param processes null if the programs run on other nodes only
-   * @param scorers validates if the run's model is a built-in one; null if only programs can
-   */
-  public ScriptEngine(Setup setup, @Nullable Processes processes, @Nullable Engine scorers) {
-    this.setup = setup;
-    this.processes = processes;
-    this.scorers = scorers;
-  }
+/**
+ * Workers hand their rounds to the user's own program, which brings data, loss and optimizer.
+ *
+ * @param processes null if the programs run on other nodes only
+ * @param scorers validates if the run's model is a built-in one; null if only programs can
+ */
+public record ScriptEngine(
+    Engine.Setup setup, @Nullable Processes processes, @Nullable Engine scorers) implements Engine {
 
   @Override
   public LocalTrainer newTrainer(int index, @Nullable PushEncoder encoder) {

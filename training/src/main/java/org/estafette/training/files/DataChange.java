@@ -34,14 +34,14 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
 
   /** Empty if both describe the same data, whatever its files are called. */
   static Optional<DataChange> between(DataManifest before, DataManifest now) {
-    Head was = before.head;
-    Head is = now.head;
+    Head was = before.head();
+    Head is = now.head();
     boolean digests = !was.contentDigest().isEmpty() && !is.contentDigest().isEmpty();
     if (digests && was.contentDigest().equals(is.contentDigest())) {
       return Optional.empty();
     }
-    List<DataPiece> had = before.pieces.stream().filter(DataPiece::mayHaveTokens).toList();
-    List<DataPiece> has = now.pieces.stream().filter(DataPiece::mayHaveTokens).toList();
+    List<DataPiece> had = before.pieces().stream().filter(DataPiece::mayHaveTokens).toList();
+    List<DataPiece> has = now.pieces().stream().filter(DataPiece::mayHaveTokens).toList();
     List<DataPiece> gone = surplus(had, has, DataChange::content);
     List<DataPiece> added = surplus(has, had, DataChange::content);
     List<DataPiece> pieces = Stream.concat(gone.stream(), added.stream()).toList();
@@ -62,7 +62,7 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
         !training || touched.isEmpty() || touched.stream().anyMatch(mayBeHeldOut(before, now));
     String what =
         pieces.isEmpty()
-            ? (now.pieces.isEmpty() ? "the data's files or settings" : "the same files")
+            ? (now.pieces().isEmpty() ? "the data's files or settings" : "the same files")
                 + " now give other tokens or another split, as after a change of the tokenizer,"
                 + " the template, the seed or the held-out share"
             : files(gone, added, before, now);
@@ -73,15 +73,15 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
 
   /** Whether the files are as they were, so that only their reading can have changed. */
   boolean hasSameFiles(DataManifest before, DataManifest now) {
-    String listing = now.head.listing();
-    return !now.pieces.isEmpty()
-        && (pieces.isEmpty() || (!listing.isEmpty() && listing.equals(before.head.listing())));
+    String listing = now.head().listing();
+    return !now.pieces().isEmpty()
+        && (pieces.isEmpty() || (!listing.isEmpty() && listing.equals(before.head().listing())));
   }
 
   /** Names the files that give other tokens, or all if their numbers do not tell. */
   static String reread(DataManifest before, DataManifest now) {
-    List<DataPiece> recounted = surplus(before.pieces, now.pieces, DataChange::split);
-    Set<String> all = names(recounted.isEmpty() ? now.pieces : recounted);
+    List<DataPiece> recounted = surplus(before.pieces(), now.pieces(), DataChange::split);
+    Set<String> all = names(recounted.isEmpty() ? now.pieces() : recounted);
     return all.stream().limit(NAMED).map(VisibleText::of).collect(Collectors.joining(", "))
         + (all.size() > NAMED ? " and others" : "");
   }
@@ -124,7 +124,7 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
   private static Predicate<DataPiece> mayBeHeldOut(DataManifest before, DataManifest now) {
     boolean ownPath =
         Stream.of(before, now)
-            .allMatch(side -> side.pieces.stream().anyMatch(DataPiece::ofValidationPath));
+            .allMatch(side -> side.pieces().stream().anyMatch(DataPiece::ofValidationPath));
     return piece -> {
       Long tokens = piece.validationTokens();
       return tokens == null ? piece.ofValidationPath() || !ownPath : tokens > 0;
@@ -162,8 +162,8 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
 
   private static String files(
       List<DataPiece> gone, List<DataPiece> added, DataManifest before, DataManifest now) {
-    Set<String> had = names(before.pieces);
-    Set<String> has = names(now.pieces);
+    Set<String> had = names(before.pieces());
+    Set<String> has = names(now.pieces());
     Set<String> all = names(added);
     all.addAll(names(gone));
     String named =

@@ -65,8 +65,10 @@ public final class DataCheck {
     RunConfig config = parts.config();
     DataReading reading = new DataReading(config);
     DataManifest now =
-        reading.manifest(parts.dataset(), recorded == null ? List.of() : recorded.pieces, notices);
-    List<String> changes = new ArrayList<>(recorded == null ? List.of() : recorded.head.changes());
+        reading.manifest(
+            parts.dataset(), recorded == null ? List.of() : recorded.pieces(), notices);
+    List<String> changes =
+        new ArrayList<>(recorded == null ? List.of() : recorded.head().changes());
     DataChange change =
         (recorded == null ? bySize(before, config, now) : DataChange.between(recorded, now))
             .orElse(null);
@@ -125,7 +127,7 @@ public final class DataCheck {
   public static void ofFiles(
       RunFolder folder, RunConfig config, Occasion occasion, Consumer<Notice> notices)
       throws IOException {
-    DataManifest.Head head = DataManifest.head(folder).orElse(null);
+    DataManifest.Head head = DataManifest.firstLine(folder).orElse(null);
     if (head == null || head.pieces() == 0) {
       return;
     }
@@ -137,11 +139,7 @@ public final class DataCheck {
     }
   }
 
-  /**
-   * Checks the tokens that a standby has read.
-   *
-   * @throws ConfigException if they are not the run's
-   */
+  /** Refuses the tokens that a standby has read unless they are the run's. */
   public static void ofStandby(RunFolder folder, RunParts parts, Consumer<Notice> notices)
       throws IOException {
     RunConfig config = parts.config();
@@ -161,14 +159,14 @@ public final class DataCheck {
       return;
     }
     Optional<DataChange> change =
-        DataChange.between(recorded, reading.manifest(dataset, recorded.pieces, notices));
+        DataChange.between(recorded, reading.manifest(dataset, recorded.pieces(), notices));
     if (change.isPresent() && !isOnlyOutput(change.get(), reading)) {
       throw refusal(change.get(), occasion, folder, config, dataset);
     }
   }
 
   private static Optional<DataChange> bySize(RunConfig before, RunConfig config, DataManifest now) {
-    long size = now.head.trainingTokens();
+    long size = now.head().trainingTokens();
     return config.epochs().off() || before.data().size() == size
         ? Optional.empty()
         : Optional.of(DataChange.ofSize(before.data().size(), size));

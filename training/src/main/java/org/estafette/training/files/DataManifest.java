@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * tokens. Tables, images and a user's own kinds of data have only a total, and all their files
  * count. A file is hashed again only if its size, times or inode have changed.
  */
-public final class DataManifest {
+public record DataManifest(Head head, List<DataPiece> pieces) {
   private static final String FILE = "data-manifest.jsonl";
 
   /**
@@ -57,14 +57,6 @@ public final class DataManifest {
     }
   }
 
-  final Head head;
-  final List<DataPiece> pieces;
-
-  DataManifest(Head head, List<DataPiece> pieces) {
-    this.head = head;
-    this.pieces = pieces;
-  }
-
   /**
    * Reads that of a run. A folder need not have one: a user's own program reads its data itself.
    *
@@ -91,13 +83,13 @@ public final class DataManifest {
   }
 
   /** Reads only the first line. */
-  static Optional<Head> head(RunFolder folder) throws IOException {
-    return read(folder, false).map(manifest -> manifest.head);
+  static Optional<Head> firstLine(RunFolder folder) throws IOException {
+    return read(folder, false).map(DataManifest::head);
   }
 
   /** The texts of the findings about changes of a run's data, the oldest first. */
   public static List<String> changes(RunFolder folder) throws IOException {
-    return head(folder).map(Head::changes).orElse(List.of());
+    return firstLine(folder).map(Head::changes).orElse(List.of());
   }
 
   private static <T> T next(BufferedReader lines, Class<T> type, RunFolder folder)
@@ -121,7 +113,7 @@ public final class DataManifest {
     return folder.path().resolve(FILE);
   }
 
-  /** Replaces that of a run, in one step. */
+  /** Replaces a run's manifest atomically. */
   public void write(RunFolder folder) throws IOException {
     RunFolder.replace(
         file(folder),
@@ -135,7 +127,6 @@ public final class DataManifest {
         });
   }
 
-  /** Deletes that of a run, if it has one. */
   public static void delete(RunFolder folder) throws IOException {
     Platform.current().files().deleteIfExists(file(folder));
   }
@@ -152,17 +143,5 @@ public final class DataManifest {
             head.listing(),
             changes),
         pieces);
-  }
-
-  @Override
-  public boolean equals(@Nullable Object other) {
-    return other instanceof DataManifest that
-        && head.equals(that.head)
-        && pieces.equals(that.pieces);
-  }
-
-  @Override
-  public int hashCode() {
-    return head.hashCode();
   }
 }

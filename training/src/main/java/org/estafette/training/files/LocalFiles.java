@@ -12,11 +12,7 @@ import org.estafette.format.model.KnownDigests;
 import org.estafette.platform.FileVersion;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The files of a part on this disk, as they were when they were listed.
- *
- * @param root a folder, or the part's only file
- */
+/** The files of a part as they were listed on this disk, below a folder or as a single file. */
 record LocalFiles(Path root, List<File> files) {
   /**
    * @param name below the root; empty for the root itself
@@ -75,7 +71,7 @@ record LocalFiles(Path root, List<File> files) {
   /** The same files with the digests that a run's manifest has for them, which they must have. */
   LocalFiles recordedIn(DataManifest manifest, Part part) {
     Map<String, DataPiece> whole = new HashMap<>();
-    for (DataPiece piece : manifest.pieces) {
+    for (DataPiece piece : manifest.pieces()) {
       if (piece.part().equals(part.key) && piece.offset() == 0 && !piece.sha256().isEmpty()) {
         whole.put(piece.name(), piece);
       }

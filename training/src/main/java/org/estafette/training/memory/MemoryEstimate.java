@@ -6,26 +6,12 @@ import java.util.Locale;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 
-/** The memory that a run needs on this machine at its peak, and what for. */
-public final class MemoryEstimate {
-  private final Footprint items;
-  private final MemoryNeed need;
-  private final MemoryNeed room;
-  private final boolean limited;
-
-  /**
-   * @param limited whether {@code compute.memory} is the room
-   */
-  public MemoryEstimate(Footprint items, MemoryNeed need, MemoryNeed room, boolean limited) {
-    this.items = items;
-    this.need = need;
-    this.room = room;
-    this.limited = limited;
-  }
-
-  public MemoryNeed need() {
-    return need;
-  }
+/**
+ * The memory that a run needs on this machine at its peak, and what for.
+ *
+ * @param limited whether {@code compute.memory} sets the room
+ */
+public record MemoryEstimate(Footprint items, MemoryNeed need, MemoryNeed room, boolean limited) {
 
   /** Bytes of main memory, in all of the run's processes on this machine. */
   public long bytes() {

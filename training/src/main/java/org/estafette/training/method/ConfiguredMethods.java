@@ -3,7 +3,9 @@ package org.estafette.training.method;
 import java.util.Locale;
 import java.util.Optional;
 import org.estafette.algorithm.data.DataOrder;
+import org.estafette.algorithm.data.DataOrderProvider;
 import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.PartitionProvider;
 import org.estafette.algorithm.mailbox.Mailbox;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.outer.AveragingOuter;
@@ -13,14 +15,19 @@ import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.outer.RuleTraits;
 import org.estafette.algorithm.outer.StalenessPolicy;
+import org.estafette.algorithm.outer.StalenessProvider;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.pace.ShardChoiceProvider;
 import org.estafette.algorithm.robust.Aggregation;
+import org.estafette.algorithm.robust.AggregationProvider;
 import org.estafette.algorithm.robust.RobustBuffer;
 import org.estafette.algorithm.scheduler.fixed.StepWeight;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.EstimatedGradients;
+import org.estafette.algorithm.train.GradientSource;
 import org.estafette.algorithm.train.InnerOptimizer;
+import org.estafette.algorithm.train.InnerOptimizerProvider;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.PortableOptimizer;
 import org.estafette.algorithm.train.PushPreparation;
@@ -58,15 +65,12 @@ public final class ConfiguredMethods {
   }
 
   private static Optional<RoundStages> phases(RunConfig config, long length, Precision precision) {
-    MethodChoice inner = config.inner().optimizer();
-    return MethodKind.INNER.make(
-        inner,
-        provider -> provider.stages(MethodKind.INNER.values(inner, provider), length, precision));
+    return MethodKind.INNER.create(
+        config.inner().optimizer(),
+        (provider, values) -> provider.stages(values, length, precision));
   }
 
-  /**
-   * @param workers pushes that arrive while each worker sends one
-   */
+  /** The outer rule of a server that gets {@code workers} pushes while each worker sends one. */
   public static OuterOptimizer rule(
       RunConfig config, long length, Precision precision, int workers) {
     OuterSection o = config.server().outer();
@@ -121,7 +125,6 @@ public final class ConfiguredMethods {
         : 1;
   }
 
-  /** How the pushes of a round are aggregated. */
   public static Aggregation aggregation(RunConfig config) {
     return aggregation(config, config.workers().count());
   }
@@ -134,9 +137,7 @@ public final class ConfiguredMethods {
    */
   private static Aggregation aggregation(RunConfig config, int pushes) {
     MethodChoice rule = config.server().outer().aggregation();
-    Aggregation aggregation =
-        MethodKind.AGGREGATION.make(
-            rule, provider -> provider.create(MethodKind.AGGREGATION.values(rule, provider)));
+    Aggregation aggregation = MethodKind.AGGREGATION.create(rule, AggregationProvider::create);
     if (!config.server().outer().mean() && pushes < aggregation.least()) {
       throw new ConfigException(
           "estafette.outer.aggregation.rule = "
@@ -152,29 +153,22 @@ public final class ConfiguredMethods {
   }
 
   public static StalenessPolicy staleness(RunConfig config) {
-    MethodChoice choice = config.server().staleness().policy();
-    return MethodKind.STALENESS.make(
-        choice, provider -> provider.create(MethodKind.STALENESS.values(choice, provider)));
+    return MethodKind.STALENESS.create(
+        config.server().staleness().policy(), StalenessProvider::create);
   }
 
   public static ShardChoice shardChoice(RunConfig config) {
-    MethodChoice choice = config.shards().choice();
-    return MethodKind.SHARD_CHOICE.make(
-        choice, provider -> provider.create(MethodKind.SHARD_CHOICE.values(choice, provider)));
+    return MethodKind.SHARD_CHOICE.create(config.shards().choice(), ShardChoiceProvider::create);
   }
 
   public static Partition partition(RunConfig config) {
-    MethodChoice choice = config.data().partition();
-    return MethodKind.PARTITION.make(
-        choice, provider -> provider.create(MethodKind.PARTITION.values(choice, provider)));
+    return MethodKind.PARTITION.create(config.data().partition(), PartitionProvider::create);
   }
 
   public static LocalSteps localSteps(RunConfig config) {
     LocalStepsSection h = config.localSteps();
-    return MethodKind.LOCAL_STEPS.make(
-        h.schedule(),
-        provider ->
-            provider.create(h.count(), MethodKind.LOCAL_STEPS.values(h.schedule(), provider)));
+    return MethodKind.LOCAL_STEPS.create(
+        h.schedule(), (provider, values) -> provider.create(h.count(), values));
   }
 
   public static TrainerOptions trainer(
@@ -189,7 +183,7 @@ public final class ConfiguredMethods {
         preparation);
   }
 
-  /** What takes the local steps, for users. */
+  /** The name of the inner optimizer, as users see it. */
   public static String optimizerName(RunConfig config) {
     return ConfiguredPeers.optimizer(config).isPresent()
         ? "the optimizer of " + config.peers().method().name()
@@ -199,14 +193,11 @@ public final class ConfiguredMethods {
   /** The inner optimizer, with its source of gradients. */
   public static InnerOptimizer optimizer(RunConfig config) {
     MethodChoice choice = config.inner().optimizer();
-    InnerOptimizer optimizer =
-        MethodKind.INNER.make(
-            choice, provider -> provider.create(MethodKind.INNER.values(choice, provider)));
+    InnerOptimizer optimizer = MethodKind.INNER.create(choice, InnerOptimizerProvider::create);
     InnerOptimizer chosen = ConfiguredPeers.optimizer(config).orElse(optimizer);
     MethodChoice gradient = config.inner().gradient();
     Optional<PortableOptimizer> source =
-        MethodKind.GRADIENT.make(
-            gradient, provider -> provider.create(MethodKind.GRADIENT.values(gradient, provider)));
+        MethodKind.GRADIENT.create(gradient, GradientSource::create);
     if (source.isPresent() && chosen.choosesGradients()) {
       throw new ConfigException(
           String.format(
@@ -251,13 +242,8 @@ public final class ConfiguredMethods {
     ScheduleSection s = config.schedule();
     double total = scheduleSteps(config, budget);
     LearningRate rate =
-        MethodKind.LEARNING_RATE.make(
-            s.kind(),
-            provider ->
-                provider.create(
-                    config.inner().rate(),
-                    total,
-                    MethodKind.LEARNING_RATE.values(s.kind(), provider)));
+        MethodKind.LEARNING_RATE.create(
+            s.kind(), (provider, values) -> provider.create(config.inner().rate(), total, values));
     return s.scaling() == 1 || s.perShard()
         ? rate
         : new ScaledRate(rate, s.scaling() * config.inner().rate());
@@ -342,8 +328,6 @@ public final class ConfiguredMethods {
   }
 
   public static DataOrder order(RunConfig config) {
-    MethodChoice choice = config.data().order();
-    return MethodKind.ORDER.make(
-        choice, provider -> provider.create(MethodKind.ORDER.values(choice, provider)));
+    return MethodKind.ORDER.create(config.data().order(), DataOrderProvider::create);
   }
 }

@@ -7,23 +7,17 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.training.config.RunConfig;
 
-/** The most tokens of an answer that is rewarded. Each costs a pass, so the default is tight. */
-public final class AnswerLimit {
+/**
+ * The most tokens of an answer that is rewarded. Each costs a pass, so the default is tight.
+ *
+ * @param reasoningTokens the further tokens for an answer that turns out to reason
+ * @param isSufficient whether an answer that is cut off without reasoning would be wrong anyway
+ * @param reason why this is the limit, as the end of a sentence
+ */
+public record AnswerLimit(
+    IntUnaryOperator ofExpected, int reasoningTokens, boolean isSufficient, String reason) {
   /** Tokens by which the vocabulary of a reasoning model is known. */
   private static final List<String> REASONING = List.of("<think>", "[THINK]", "<|channel|>");
-
-  private final IntUnaryOperator tokens;
-  private final int reasoningTokens;
-  private final boolean sufficient;
-  private final String reason;
-
-  private AnswerLimit(
-      IntUnaryOperator tokens, int reasoningTokens, boolean sufficient, String reason) {
-    this.reasoningTokens = reasoningTokens;
-    this.tokens = tokens;
-    this.sufficient = sufficient;
-    this.reason = reason;
-  }
 
   /** The limit that the user has set, or else the one that suits the run's rewards. */
   public static AnswerLimit of(RunConfig config, Tokenizer tokenizer) {
@@ -64,21 +58,6 @@ public final class AnswerLimit {
 
   /** The limit for an expected answer of so many tokens; both include the stop token. */
   public int tokens(int expected) {
-    return tokens.applyAsInt(expected);
-  }
-
-  /** The further tokens for an answer that turns out to reason. */
-  public int reasoningTokens() {
-    return reasoningTokens;
-  }
-
-  /** Whether an answer that is cut off without any reasoning would have been wrong anyway. */
-  public boolean isSufficient() {
-    return sufficient;
-  }
-
-  /** Why this is the limit, as the end of a sentence. */
-  public String reason() {
-    return reason;
+    return ofExpected.applyAsInt(expected);
   }
 }

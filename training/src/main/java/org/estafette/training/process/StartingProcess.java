@@ -9,14 +9,7 @@ import org.apache.commons.io.function.Uncheck;
 import org.estafette.platform.Platform;
 
 /** A process that was started and has not joined yet. */
-final class StartingProcess {
-  private final TrainingProcess process;
-  private final Listener listener;
-
-  private StartingProcess(TrainingProcess process, Listener listener) {
-    this.process = process;
-    this.listener = listener;
-  }
+record StartingProcess(TrainingProcess process, Listener listener) {
 
   /**
    * Starts a process and opens a private socket for it to connect to.
@@ -47,20 +40,12 @@ final class StartingProcess {
     }
   }
 
-  /**
-   * Waits until it joins.
-   *
-   * @throws ProcessFailure if it ends first, or does not follow the protocol
-   */
+  /** Waits for the join; a {@link ProcessFailure} if the process ends or breaks the protocol. */
   JoinedProcess join() {
     return new JoinedProcess(process, connect());
   }
 
-  /**
-   * Waits until it connects.
-   *
-   * @throws ProcessFailure if it ends first
-   */
+  /** Waits for the connection; a {@link ProcessFailure} if the process ends first. */
   ProcessLink connect() {
     ProcessLink link;
     try {
@@ -73,10 +58,6 @@ final class StartingProcess {
     // Processes that it has started may hold the connection open.
     process.onExit(link::close);
     return link;
-  }
-
-  TrainingProcess process() {
-    return process;
   }
 
   /** Kills the process; a pending {@link #join} fails. */

@@ -10,17 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A Unix socket in a folder that only this user can enter. */
-final class UnixListener implements Listener {
+record UnixListener(Path folder, ServerSocketChannel socket) implements Listener {
   /** With the usual 8 to 208 KiB, both sides wake each other too often while a vector passes. */
   private static final int SEND_BUFFER_BYTES = 1 << 20;
-
-  private final Path folder;
-  private final ServerSocketChannel socket;
-
-  private UnixListener(Path folder, ServerSocketChannel socket) {
-    this.folder = folder;
-    this.socket = socket;
-  }
 
   /** The socket's path in its folder. */
   static Path in(Path folder) {

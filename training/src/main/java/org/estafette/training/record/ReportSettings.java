@@ -21,14 +21,8 @@ import org.estafette.training.text.NaturalOrder;
  * The report's settings table: the changed settings of one run (the rest are collapsed), or the
  * settings that differ between several runs.
  */
-final class ReportSettings {
+record ReportSettings(List<FolderContents> runs) {
   private static final String NONE = "<span class=none>–</span>";
-
-  private final List<FolderContents> runs;
-
-  ReportSettings(List<FolderContents> runs) {
-    this.runs = runs;
-  }
 
   void write(Html page) {
     page.raw("<section class='card wide'><h2>Settings</h2><p>");

@@ -14,11 +14,10 @@ import org.estafette.training.feed.SavedPlace;
 import org.estafette.training.method.ConfiguredMethods;
 
 /**
- * Records in a checkpoint where its run stands: its learning rate, and its position in each source
- * of a streamed text. The run's configuration cannot tell, since a later resume may have changed
- * it.
+ * Records a run's learning rate, and its position in each source of a streamed text, in a
+ * checkpoint. The configuration cannot supply them, since a later resume may have changed it.
  */
-public final class CheckpointPlace {
+public record CheckpointPlace(RunConfig config, Feed feed) {
   private static final String RATE = "learning_rate";
   private static final String PEAK = "peak_learning_rate";
   private static final String NUMBERING = "data_numbering";
@@ -27,19 +26,11 @@ public final class CheckpointPlace {
   /** The schedules that can go on from any rate. */
   private static final Set<String> SCHEDULES = Set.of(WarmupStableDecay.Provider.KIND, "cosine");
 
-  /** Any number will do, since the options of those schedules are shares of the run. */
+  /** An arbitrary length: the options of those schedules are fractions of the run. */
   private static final long STEPS = 1_000_000;
 
   /** A learning rate, and the highest of its schedule. */
   public record Rate(double now, double peak) {}
-
-  private final RunConfig config;
-  private final Feed feed;
-
-  CheckpointPlace(RunConfig config, Feed feed) {
-    this.config = config;
-    this.feed = feed;
-  }
 
   /** The rate of a configuration after that share of its run. */
   public static Rate rateOf(RunConfig config, double share) {
@@ -59,7 +50,7 @@ public final class CheckpointPlace {
     }
   }
 
-  /** The state of a checkpoint, with the numbers that the samples have in this process. */
+  /** A checkpoint's state, with its samples renumbered if this process numbers them differently. */
   ServerState renumbered(StoredCheckpoint checkpoint, ServerState state) {
     if (!(feed.dataset() instanceof StreamedText text)) {
       return state;

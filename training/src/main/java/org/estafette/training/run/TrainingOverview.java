@@ -19,6 +19,7 @@ import org.estafette.format.data.file.Phrases;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.section.RewardsSection;
+import org.estafette.training.config.setting.DecimalText;
 import org.estafette.training.config.setting.Setting;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.feed.StepBudget;
@@ -104,7 +105,7 @@ public final class TrainingOverview {
     config.model().lora().ifPresent(lora -> facts.put("adapters", adapters(lora) + rows()));
     facts.putAll(parts.exchange().factsOfModel());
     facts.putAll(parts.engine().facts());
-    // Not in a server's own process: the one that started it has said how the machine is used.
+    // A server in a process of its own has no estimate: its parent has already printed these lines.
     parts
         .memory()
         .ifPresent(memory -> {
@@ -136,7 +137,7 @@ public final class TrainingOverview {
     }
     return ConfiguredMethods.optimizerName(config)
         + " at rate "
-        + plain(BigDecimal.valueOf(config.inner().rate()));
+        + DecimalText.plain(config.inner().rate());
   }
 
   private String adapters(LoraConfig lora) {
@@ -146,7 +147,7 @@ public final class TrainingOverview {
     return "LoRA of rank "
         + lora.rank()
         + " and alpha "
-        + plain(BigDecimal.valueOf(lora.alpha()))
+        + DecimalText.plain(lora.alpha())
         + (lora.targets().contains(LoraConfig.ALL)
             ? " on all matrices of the blocks" + ends()
             : " on " + String.join(", ", lora.targets()));
@@ -203,7 +204,7 @@ public final class TrainingOverview {
         Phrases.count(size.problems(), "problem"),
         size.group(),
         size.answerTokens(),
-        plain(BigDecimal.valueOf(config.rewards().method().temperature())));
+        DecimalText.plain(config.rewards().method().temperature()));
   }
 
   private String reward() {
@@ -213,22 +214,18 @@ public final class TrainingOverview {
             .mapToObj(i -> times(keys.weights().get(i)) + keys.scores().get(i))
             .collect(Collectors.joining(" + "))
         + ", learned with GRPO"
-        + (beta > 0 ? " and a KL term of weight " + plain(BigDecimal.valueOf(beta)) : "")
+        + (beta > 0 ? " and a KL term of weight " + DecimalText.plain(beta) : "")
         + (keys.redraws() ? "; groups that are stuck are drawn again" : "");
   }
 
   private static String times(double weight) {
-    return weight == 1 ? "" : plain(BigDecimal.valueOf(weight)) + " × ";
-  }
-
-  private static String plain(BigDecimal number) {
-    return number.stripTrailingZeros().toPlainString();
+    return weight == 1 ? "" : DecimalText.plain(weight) + " × ";
   }
 
   private String length(long size) {
     BigDecimal passes = BigDecimal.valueOf((double) config.tokens() / size);
-    String count =
-        plain(passes.round(new MathContext(Math.max(2, passes.precision() - passes.scale() + 1))));
+    MathContext digits = new MathContext(Math.max(2, passes.precision() - passes.scale() + 1));
+    String count = passes.round(digits).stripTrailingZeros().toPlainString();
     long problems = budget.steps() * config.model().stepBatch();
     String amount =
         config.rewards().enabled()
@@ -252,7 +249,7 @@ public final class TrainingOverview {
         wholeRounds() + repeats(passes.doubleValue()));
   }
 
-  /** A run that is about a pass long says so if that does not mean each token once. */
+  /** Warns if a run of about one pass does not visit each token exactly once. */
   private String repeats(double passes) {
     if (!(dataset instanceof TokenDataset text)
         || budget.byEpochs()
@@ -268,7 +265,7 @@ public final class TrainingOverview {
         : "; a fast worker may repeat its shard before a slow one has seen all of its own";
   }
 
-  /** By tokens, workers without a server cannot cut their last round short. */
+  /** Workers without a server cannot shorten their last round to meet a budget in tokens. */
   private String wholeRounds() {
     if (parts.plan().exchange() != ExchangeKind.PEERS
         || budget.byEpochs()

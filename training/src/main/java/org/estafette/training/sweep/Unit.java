@@ -1,9 +1,9 @@
 package org.estafette.training.sweep;
 
-import java.math.BigDecimal;
 import java.time.Duration;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.training.config.setting.DecimalText;
 import org.estafette.training.config.setting.WholeNumber;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ enum Unit {
   }
 
   String write(double value) {
-    return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString() + symbol;
+    return DecimalText.plain(value) + symbol;
   }
 
   /** Whether it is a number without a unit. */

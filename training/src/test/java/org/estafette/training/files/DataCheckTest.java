@@ -120,14 +120,14 @@ class DataCheckTest {
     Path training = chats("a.jsonl", 10, 40);
     beginChats(training, "data.validation", chats("b.jsonl", 40, 50).toString());
     DataManifest manifest = DataManifest.read(folder).orElseThrow();
-    assertThat(manifest.pieces).extracting(DataPiece::name).containsExactly("b.jsonl", "a.jsonl");
-    DataPiece piece = manifest.pieces.getLast();
+    assertThat(manifest.pieces()).extracting(DataPiece::name).containsExactly("b.jsonl", "a.jsonl");
+    DataPiece piece = manifest.pieces().getLast();
     assertThat(piece.sha256()).isEqualTo(sha256(Files.readAllBytes(training)));
     assertThat(piece.bytes()).isEqualTo(Files.size(training));
-    assertThat(piece.trainingTokens()).isEqualTo(manifest.head.trainingTokens());
+    assertThat(piece.trainingTokens()).isEqualTo(manifest.head().trainingTokens());
     assertThat(piece.validationTokens()).isZero();
-    assertThat(manifest.pieces.getFirst().validationTokens())
-        .isEqualTo(manifest.head.trainingTokens() / 3);
+    assertThat(manifest.pieces().getFirst().validationTokens())
+        .isEqualTo(manifest.head().trainingTokens() / 3);
     assertThat(folder.path().resolve("data-manifest.jsonl"))
         .content()
         .doesNotContain(dir.toString());
@@ -210,7 +210,7 @@ class DataCheckTest {
     Files.write(shards.resolve("val.bin"), Arrays.copyOf(tokens, 2000));
     Path tokenizer = Path.of("../formats/src/test/resources/tokenizers/stories260K");
     begin(shards, "data.tokenizer", tokenizer.toAbsolutePath().toString());
-    assertThat(DataManifest.read(folder).orElseThrow().pieces)
+    assertThat(DataManifest.read(folder).orElseThrow().pieces())
         .extracting(DataPiece::trainingTokens)
         .containsExactlyInAnyOrder(10_000L, 0L);
     tokens[500]++;

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -87,15 +88,12 @@ public final class MethodKind<P extends MethodProvider> {
   public static final MethodKind<LocalStepsProvider> LOCAL_STEPS =
       new MethodKind<>("local-steps.schedule", LocalStepsProvider.class);
 
-  /** Learning-rate schedules. */
   public static final MethodKind<LearningRateProvider> LEARNING_RATE =
       new MethodKind<>("schedule.kind", LearningRateProvider.class);
 
-  /** Models. */
   public static final MethodKind<ModelProvider> MODEL =
       new MethodKind<>("model.kind", ModelProvider.class);
 
-  /** Datasets. */
   public static final MethodKind<DatasetProvider> DATA =
       new MethodKind<>("data.kind", DatasetProvider.class);
 
@@ -268,7 +266,6 @@ public final class MethodKind<P extends MethodProvider> {
     }
   }
 
-  /** The registered methods. */
   public Methods<P> methods() {
     return methods;
   }
@@ -278,11 +275,7 @@ public final class MethodKind<P extends MethodProvider> {
     return methods.find(name).isPresent() || name.contains(".") || UserClasses.exists(name);
   }
 
-  /**
-   * The provider of the chosen method.
-   *
-   * @throws ConfigException if there is no such method or class
-   */
+  /** The provider of the chosen method; a {@link ConfigException} if there is none. */
   public P provider(MethodChoice choice) {
     return methods.find(choice.name()).orElseGet(() -> own(choice.name()));
   }
@@ -301,11 +294,7 @@ public final class MethodKind<P extends MethodProvider> {
         .orElseGet(() -> type.cast(made));
   }
 
-  /**
-   * The values of the method's options.
-   *
-   * @throws ConfigException if an option of a user's class is out of range
-   */
+  /** The values of the method's options. Those of a user's class are checked only here. */
   public OptionValues values(MethodChoice choice, P provider) {
     if (methods.find(choice.name()).isPresent()) {
       return choice.values();
@@ -325,6 +314,11 @@ public final class MethodKind<P extends MethodProvider> {
   public <T> T make(MethodChoice choice, Function<P, T> call) {
     P provider = provider(choice);
     return UserClasses.call(key, choice.name(), () -> call.apply(provider));
+  }
+  /** Calls the chosen method's provider with the values of its options. */
+
+  public <T> T create(MethodChoice choice, BiFunction<P, OptionValues, T> call) {
+    return make(choice, provider -> call.apply(provider, values(choice, provider)));
   }
 
   /** The configured method. */
