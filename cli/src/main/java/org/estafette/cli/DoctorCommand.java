@@ -367,11 +367,9 @@ final class DoctorCommand implements Callable<Integer> {
               report(
                   true,
                   "keys",
-                  found.folder().resolve(c.file())
-                      + ": "
-                      + c.subject()
-                      + ", valid until "
-                      + c.until()));
+                  String.format(
+                      "%s: %s, valid until %s",
+                      found.folder().resolve(c.file()), c.subject(), c.until())));
     }
   }
 
@@ -473,11 +471,10 @@ final class DoctorCommand implements Callable<Integer> {
           "open files",
           limit >= MIN_OPEN_FILES
               ? "at most " + limit
-              : "at most "
-                  + limit
-                  + " (expected >= "
-                  + MIN_OPEN_FILES
-                  + "): ulimit -n 4096, or LimitNOFILE= in the service's unit");
+              : String.format(
+                  "at most %s (expected >= %s): ulimit -n 4096, or LimitNOFILE= in the service's"
+                      + " unit",
+                  limit, MIN_OPEN_FILES));
     }
   }
 }

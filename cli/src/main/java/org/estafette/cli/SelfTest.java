@@ -65,12 +65,11 @@ record SelfTest(SelfTestReport report, CheckFolder folder) {
     report.add(
         Verdict.OK,
         "platform",
-        Platform.current().id()
-            + ", version "
-            + System.getProperty("os.version")
-            + ", "
-            + Runtime.getRuntime().availableProcessors()
-            + " processors");
+        String.format(
+            "%s, version %s, %s processors",
+            Platform.current().id(),
+            System.getProperty("os.version"),
+            Runtime.getRuntime().availableProcessors()));
     report.add(
         Verdict.OK, "JDK", Runtime.version() + " (" + System.getProperty("java.vendor") + ")");
     KernelProcess.findings(folder).forEach(f -> report.add(f.verdict(), f.what(), f.found()));

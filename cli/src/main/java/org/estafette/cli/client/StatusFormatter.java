@@ -112,12 +112,11 @@ public final class StatusFormatter {
         "checkpoint",
         c == null
             ? "none yet"
-            : "version "
-                + c.version()
-                + ", "
-                + NumberFormats.duration(Math.max(0, s.progress().seconds() - c.seconds()))
-                + " ago, "
-                + c.path());
+            : String.format(
+                "version %s, %s ago, %s",
+                c.version(),
+                NumberFormats.duration(Math.max(0, s.progress().seconds() - c.seconds())),
+                c.path()));
     if (s.folder() != null) {
       fact(lines, "log", s.folder() + "/logs/estafette.log");
     }
@@ -160,13 +159,9 @@ public final class StatusFormatter {
 
   private static String pushes(Pushes p) {
     String reasons = NumberFormats.counts(p.refused());
-    return p.accepted()
-        + " accepted, "
-        + p.merged()
-        + " merged, "
-        + p.refusals()
-        + " refused"
-        + (reasons.isEmpty() ? "" : " (" + reasons + ")");
+    return String.format(
+        "%s accepted, %s merged, %s refused%s",
+        p.accepted(), p.merged(), p.refusals(), reasons.isEmpty() ? "" : " (" + reasons + ")");
   }
 
   private static void fact(List<String> lines, String name, String value) {

@@ -48,12 +48,10 @@ public final class SharedFolder {
     }
     if (!weakness.isEmpty()) {
       throw new ConfigException(
-          "--job with "
-              + folder
-              + " on "
-              + weakness
-              + ", where two tasks could both coordinate (expected a local disk, Lustre, or NFS 3"
-              + " or later without nocto); choose another --out");
+          String.format(
+              "--job with %s on %s, where two tasks could both coordinate (expected a local disk,"
+                  + " Lustre, or NFS 3 or later without nocto); choose another --out",
+              folder, weakness));
     }
   }
 

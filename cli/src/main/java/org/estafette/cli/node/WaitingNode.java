@@ -168,11 +168,10 @@ public final class WaitingNode {
       return await(pairing, pairing.confirmedAt(pairing.own().addresses().getFirst()), last);
     } catch (NotAdmittedException e) {
       throw JoinException.permanent(
-          "the coordinator has removed this machine or its invitation"
-              + (pairing.line() == null ? "" : ", or the invitation has expired")
-              + " (expected one that `estafette machines` lists there); ask for a new invitation,"
-              + " or delete "
-              + file);
+          String.format(
+              "the coordinator has removed this machine or its invitation%s (expected one that"
+                  + " `estafette machines` lists there); ask for a new invitation, or delete %s",
+              pairing.line() == null ? "" : ", or the invitation has expired", file));
     }
   }
 

@@ -194,13 +194,8 @@ public final class SummaryPrinter {
                   .collect(Collectors.joining()));
     } else {
       out.println(
-          "  sample    "
-              + command()
-              + " generate "
-              + path
-              + " --prompt \""
-              + prompt(config)
-              + "\"");
+          String.format(
+              "  sample    %s generate %s --prompt \"%s\"", command(), path, prompt(config)));
     }
   }
 

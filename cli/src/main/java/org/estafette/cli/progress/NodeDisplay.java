@@ -193,12 +193,9 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
       totals.refused();
       if (refused.add(worker)) {
         message(
-            "  refused   "
-                + worker
-                + ": "
-                + r.reason().sentence()
-                + "; "
-                + PlainText.line(r.detail(), PlainText.REASON));
+            String.format(
+                "  refused   %s: %s; %s",
+                worker, r.reason().sentence(), PlainText.line(r.detail(), PlainText.REASON)));
         message(
             "            The worker's updates are discarded meanwhile. Check this machine"
                 + " and its settings.");

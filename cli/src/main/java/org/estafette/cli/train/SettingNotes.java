@@ -43,11 +43,9 @@ final class SettingNotes {
     if (config.model().context() > positions) {
       notes.add(
           Notice.note(
-              "a context of "
-                  + config.model().context()
-                  + " tokens is longer than the "
-                  + positions
-                  + " that the model was made for"));
+              String.format(
+                  "a context of %s tokens is longer than the %s that the model was made for",
+                  config.model().context(), positions)));
     }
     return notes;
   }

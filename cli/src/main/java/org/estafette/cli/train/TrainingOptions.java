@@ -326,10 +326,8 @@ public final class TrainingOptions {
     return BundledFaultPlans.find(given)
         .orElseThrow(() ->
             new ConfigException(
-                "--faults "
-                    + given
-                    + " (expected a file, or one of "
-                    + String.join(", ", BundledFaultPlans.names())
-                    + ")"));
+                String.format(
+                    "--faults %s (expected a file, or one of %s)",
+                    given, String.join(", ", BundledFaultPlans.names()))));
   }
 }

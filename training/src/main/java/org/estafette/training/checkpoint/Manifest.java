@@ -105,14 +105,9 @@ record Manifest(
       int schema = JSON.readTree(bytes).path("schema").asInt();
       if (schema != SCHEMA && schema != COMPOSITE) {
         throw new CheckpointException(
-            file
-                + ": schema="
-                + schema
-                + " (expected "
-                + SCHEMA
-                + " or "
-                + COMPOSITE
-                + ": use the version that wrote it)");
+            String.format(
+                "%s: schema=%s (expected %s or %s: use the version that wrote it)",
+                file, schema, SCHEMA, COMPOSITE));
       }
       return JSON.readValue(bytes, Manifest.class);
     } catch (IOException e) {

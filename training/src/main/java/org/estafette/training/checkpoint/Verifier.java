@@ -76,11 +76,9 @@ final class Verifier {
       if (CheckpointStore.isVersion(folder) && !folder.endsWith(name)) {
         problem(
             Manifest.NAME,
-            "version="
-                + manifest.version()
-                + " does not match the folder's name (expected a folder named "
-                + name
-                + ")");
+            String.format(
+                "version=%s does not match the folder's name (expected a folder named %s)",
+                manifest.version(), name));
       }
       return manifest;
     } catch (NoSuchFileException e) {

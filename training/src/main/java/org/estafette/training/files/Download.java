@@ -90,12 +90,10 @@ final class Download {
       throw cache.unusable(Objects.requireNonNull(e.getCause()));
     } catch (FileNotFoundException e) {
       throw new ConfigException(
-          "cannot fetch the run's "
-              + part.label
-              + ": "
-              + VisibleText.messageOf(e)
-              + "; restore it there, or give a copy of it as it was with "
-              + part.option);
+          String.format(
+              "cannot fetch the run's %s: %s; restore it there, or give a copy of it as it was with"
+                  + " %s",
+              part.label, VisibleText.messageOf(e), part.option));
     }
   }
 
@@ -222,13 +220,10 @@ final class Download {
     if (!isRight(
         index, PartialFile.fetch(transfer, entry.partial(index), target(index), retries))) {
       throw new ConfigException(
-          name
-              + " of the run's "
-              + part.label
-              + " arrived twice with another content (expected SHA-256 "
-              + file.sha256()
-              + "); check that file on the coordinator, or give a copy with "
-              + part.option);
+          String.format(
+              "%s of the run's %s arrived twice with another content (expected SHA-256 %s); check"
+                  + " that file on the coordinator, or give a copy with %s",
+              name, part.label, file.sha256(), part.option));
     }
   }
 }

@@ -163,11 +163,10 @@ public final class OutdatedCopies {
       Retries.checkInterrupt();
       notices.accept(
           Notice.caution(
-              "the cache cannot record that "
-                  + VisibleText.of(copy.root().toString())
-                  + " is a copy ("
-                  + UserCache.reason(e)
-                  + "), so a run on other data may take it for this node's own"));
+              String.format(
+                  "the cache cannot record that %s is a copy (%s), so a run on other data may take"
+                      + " it for this node's own",
+                  VisibleText.of(copy.root().toString()), UserCache.reason(e))));
     }
   }
 

@@ -44,11 +44,10 @@ public final class ConfiguredMailbox {
     String name = name(config);
     if (config.mailbox().isOfPeers() && !config.withoutServer()) {
       throw new ConfigException(
-          "estafette.mailbox = "
-              + name
-              + ", with strategy = "
-              + config.strategy()
-              + " (expected gossip or relay: a PeerMailbox runs in workers without a server)");
+          String.format(
+              "estafette.mailbox = %s, with strategy = %s (expected gossip or relay: a PeerMailbox"
+                  + " runs in workers without a server)",
+              name, config.strategy()));
     }
     if (namesClass(config)) {
       return instance(config) instanceof UpdateQueue own ? own : new FifoQueue(options);
@@ -67,11 +66,10 @@ public final class ConfiguredMailbox {
         && !name.equals(config.strategyKind().toString())
         && name.equals(ConfiguredPeers.asynchronous(config) ? "relay" : "gossip")) {
       throw new ConfigException(
-          "estafette.mailbox = "
-              + name
-              + ", with strategy = "
-              + config.strategy()
-              + " (expected only one of them, as each is a method)");
+          String.format(
+              "estafette.mailbox = %s, with strategy = %s (expected only one of them, as each is a"
+                  + " method)",
+              name, config.strategy()));
     }
     return UserClasses.call("mailbox", name, () -> provider.create(options));
   }

@@ -27,11 +27,10 @@ public final class PeerNotes {
     for (int place = 0; place < places.size(); place++) {
       if (!isTaken.test(place)) {
         say.accept(
-            "place "
-                + place
-                + " of topology.places is kept for a node with --key "
-                + places.get(place)
-                + ", which has not joined");
+            String.format(
+                "place %s of topology.places is kept for a node with --key %s, which has not"
+                    + " joined",
+                place, places.get(place)));
       }
     }
   }

@@ -90,11 +90,10 @@ public final class DecisionMetrics {
         at,
         w.worker().toString(),
         Metric.Kind.NOTE,
-        w.steps()
-            + " local steps ("
-            + w.tokens()
-            + " tokens) no longer count and are assigned again, because a part of them has not"
-            + " reached the model",
+        String.format(
+            "%s local steps (%s tokens) no longer count and are assigned again, because a part of"
+                + " them has not reached the model",
+            w.steps(), w.tokens()),
         w.incarnation(),
         w.steps());
   }
@@ -104,13 +103,9 @@ public final class DecisionMetrics {
         at,
         w.worker().toString(),
         Metric.Kind.NOTE,
-        w.steps()
-            + " local steps ("
-            + w.tokens()
-            + " tokens) of round "
-            + w.round()
-            + " were discarded: "
-            + w.reason(),
+        String.format(
+            "%s local steps (%s tokens) of round %s were discarded: %s",
+            w.steps(), w.tokens(), w.round(), w.reason()),
         w.incarnation(),
         w.steps());
   }
@@ -120,11 +115,10 @@ public final class DecisionMetrics {
         at,
         r.worker(),
         Metric.Kind.NOTE,
-        "neighbours are now "
-            + r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", "))
-            + " (epoch "
-            + r.generation()
-            + ")");
+        String.format(
+            "neighbours are now %s (epoch %s)",
+            r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", ")),
+            r.generation()));
   }
 
   private static Metric.WorkerEvent line(

@@ -664,13 +664,9 @@ public final class RunMonitor {
       event(
           at,
           Metric.RunKind.NOTE,
-          "some figures of "
-              + worker
-              + " are not shown (expected at most "
-              + Figures.MOST
-              + " names in a run, each "
-              + Figures.NAMES
-              + ")");
+          String.format(
+              "some figures of %s are not shown (expected at most %s names in a run, each %s)",
+              worker, Figures.MOST, Figures.NAMES));
     }
   }
 

@@ -59,11 +59,10 @@ public final class EnginePython {
           seen.isEmpty()
               ? "there is no Python in an active environment or on the PATH"
               : seen.stream().map(Interpreter::describe).collect(Collectors.joining("; "));
-      return "the PyTorch engine is not installed: "
-          + looked
-          + ". `estafette engine install` installs it, or "
-          + VARIABLE
-          + " names a Python that has the libraries";
+      return String.format(
+          "the PyTorch engine is not installed: %s. `estafette engine install` installs it, or %s"
+              + " names a Python that has the libraries",
+          looked, VARIABLE);
     }
   }
 
@@ -132,12 +131,12 @@ public final class EnginePython {
     if (!found.isUsable()) {
       throw PlainCause.attach(
           new ConfigException(
-              found.describe()
-                  + "; expected a Python with "
-                  + Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" "))
-                  + ". Install these there, or unset "
-                  + VARIABLE
-                  + " and run `estafette engine install`"),
+              String.format(
+                  "%s; expected a Python with %s. Install these there, or unset %s and run"
+                      + " `estafette engine install`",
+                  found.describe(),
+                  Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" ")),
+                  VARIABLE)),
           "the Python that it has chosen for PyTorch cannot be used");
     }
     return found;

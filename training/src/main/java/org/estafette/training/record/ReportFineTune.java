@@ -33,11 +33,9 @@ final class ReportFineTune {
               best.score() != null
                   ? "The highest held-out score of a trained model was "
                       + RewardText.score(best.score())
-                  : " It was lowest, at "
-                      + NumberFormats.loss(best.loss())
-                      + ", after "
-                      + NumberFormats.count(best.tokens())
-                      + " tokens")
+                  : String.format(
+                      " It was lowest, at %s, after %s tokens",
+                      NumberFormats.loss(best.loss()), NumberFormats.count(best.tokens())))
           .raw(". That model is in <code>")
           .text(best.checkpoint())
           .raw("</code>, and commands take it as <code>")

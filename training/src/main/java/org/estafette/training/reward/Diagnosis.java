@@ -159,13 +159,12 @@ final class Diagnosis {
       caution(
           Finding.COLLAPSED,
           () ->
-              "the model has collapsed to one answer, which it gave to each of the last "
-                  + WINDOW
-                  + " problems: "
-                  + quoted(first)
-                  + "\n"
-                  + "check whether the reward favours it; otherwise lower --lr, raise"
-                  + " --temperature, or set rewards.beta");
+              String.format(
+                  "the model has collapsed to one answer, which it gave to each of the last %s"
+                      + " problems: %s\n"
+                      + "check whether the reward favours it; otherwise lower --lr, raise"
+                      + " --temperature, or set rewards.beta",
+                  WINDOW, quoted(first)));
     }
   }
 

@@ -97,11 +97,9 @@ public final class MachinePlanner {
     return least.need().gpu() <= machine.gpuFree()
         ? Optional.empty()
         : Optional.of(
-            "the GPU is too small: "
-                + MemoryNeed.gigabytes(least.need().gpu())
-                + " are needed and "
-                + MemoryNeed.gigabytes(machine.gpuFree())
-                + " are free");
+            String.format(
+                "the GPU is too small: %s are needed and %s are free",
+                MemoryNeed.gigabytes(least.need().gpu()), MemoryNeed.gigabytes(machine.gpuFree())));
   }
 
   private Optional<OtherFit> asked() {

@@ -265,10 +265,8 @@ public final class Payloads {
       return codec;
     }
     throw new UnreadableUpdateException(
-        "payload encoded with codec "
-            + encoding
-            + " (expected one of "
-            + String.join(", ", readable())
-            + ")");
+        String.format(
+            "payload encoded with codec %s (expected one of %s)",
+            encoding, String.join(", ", readable())));
   }
 }

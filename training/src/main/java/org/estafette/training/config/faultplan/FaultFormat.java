@@ -160,11 +160,9 @@ public final class FaultFormat {
     if (PeerId.named(s.name("who")).isEmpty() || who.isServer()) {
       throw s.invalid(
           "who",
-          "a worker, because "
-              + (who.isServer() ? "the server" : "a node")
-              + " has no "
-              + part.name()
-              + "s");
+          String.format(
+              "a worker, because %s has no %ss",
+              who.isServer() ? "the server" : "a node", part.name()));
     }
     return new Fault.OfPart(part, (int) s.integer(part.name(), 0, LAST_PART), fault);
   }

@@ -84,11 +84,9 @@ public final class FaultPlanReader {
     for (String top : config.root().keySet()) {
       if (!top.equals("faults")) {
         throw new ConfigException(
-            "unknown key "
-                + top
-                + " ("
-                + config.root().get(top).origin().description()
-                + "); a fault plan is a section 'faults { … }'");
+            String.format(
+                "unknown key %s (%s); a fault plan is a section 'faults { … }'",
+                top, config.root().get(top).origin().description()));
       }
     }
     if (!(config.root().get("faults") instanceof ConfigObject root)) {

@@ -254,13 +254,10 @@ public final class MethodKind<P extends MethodProvider> {
             && written.equals(method.getClass().getName())
             && !typed.test(kind.key)) {
           throw new ConfigException(
-              "the run has "
-                  + kind.key
-                  + " = "
-                  + written
-                  + " (expected "
-                  + method.methodInfo().name()
-                  + ": an invited node takes a built-in method only by its name)");
+              String.format(
+                  "the run has %s = %s (expected %s: an invited node takes a built-in method only"
+                      + " by its name)",
+                  kind.key, written, method.methodInfo().name()));
         }
       }
     }
@@ -315,8 +312,8 @@ public final class MethodKind<P extends MethodProvider> {
     P provider = provider(choice);
     return UserClasses.call(key, choice.name(), () -> call.apply(provider));
   }
-  /** Calls the chosen method's provider with the values of its options. */
 
+  /** Calls the chosen method's provider with the values of its options. */
   public <T> T create(MethodChoice choice, BiFunction<P, OptionValues, T> call) {
     return make(choice, provider -> call.apply(provider, values(choice, provider)));
   }
@@ -336,11 +333,9 @@ public final class MethodKind<P extends MethodProvider> {
       if (!knows(name)) {
         throw v.invalid(
             key,
-            "one of "
-                + String.join(", ", methods.names())
-                + ", or a class; did you mean "
-                + NameSuggestion.nearest(name, methods.names())
-                + "?");
+            String.format(
+                "one of %s, or a class; did you mean %s?",
+                String.join(", ", methods.names()), NameSuggestion.nearest(name, methods.names())));
       }
       // A user's class. It is instantiated only by commands that need it, and checked then.
       return new MethodChoice(name, OptionValues.none(), own);

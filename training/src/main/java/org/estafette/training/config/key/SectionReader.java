@@ -73,14 +73,9 @@ public final class SectionReader implements OptionReader {
   public ConfigException invalid(String key, String expected) {
     var value = raw(key);
     return new ConfigException(
-        "estafette."
-            + key
-            + " = "
-            + value.unwrapped()
-            + " ("
-            + value.origin().description()
-            + "); expected "
-            + expected);
+        String.format(
+            "estafette.%s = %s (%s); expected %s",
+            key, value.unwrapped(), value.origin().description(), expected));
   }
 
   /** The value as written, even if it is null, which {@link Config#getValue} rejects. */

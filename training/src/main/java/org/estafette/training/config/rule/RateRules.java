@@ -94,12 +94,9 @@ final class RateRules {
               RATE,
               applies,
               run -> twoDigits(Math.min(limit, scale / run.model().width())),
-              subject
-                  + " "
-                  + scale
-                  + " / width, at most "
-                  + DecimalText.of(limit)
-                  + ", and this model's width is %s")
+              String.format(
+                  "%s %s / width, at most %s, and this model's width is %%s",
+                  subject, scale, DecimalText.of(limit)))
           .naming(run -> run.model().width());
     }
   }

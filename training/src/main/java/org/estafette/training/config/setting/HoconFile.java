@@ -32,13 +32,9 @@ public final class HoconFile {
   public static Config parse(Path file, String what, String hint) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw new ConfigException(
-          what
-              + " "
-              + file
-              + (Files.exists(file) ? " cannot be read" : " does not exist")
-              + " (expected a HOCON file"
-              + hint
-              + ")");
+          String.format(
+              "%s %s%s (expected a HOCON file%s)",
+              what, file, Files.exists(file) ? " cannot be read" : " does not exist", hint));
     }
     if (Secrets.areIn(file.toFile())) {
       throw new ConfigException(
@@ -97,11 +93,10 @@ public final class HoconFile {
 
   private static ConfigException notPlain(String what, String found) {
     return new ConfigException(
-        what
-            + " has "
-            + found
-            + " (expected plain values); no release of Estafette sends that, so do not join this"
-            + " run");
+        String.format(
+            "%s has %s (expected plain values); no release of Estafette sends that, so do not join"
+                + " this run",
+            what, found));
   }
 
   /** The library follows each kind of include itself unless the includer has its interface. */

@@ -49,11 +49,10 @@ record DeviceSettings(Optional<TorchDevices.Proved> proved, List<String> faults,
     }
     List<String> faults = new ArrayList<>(without.faults);
     faults.addFirst(
-        subject(device)
-            + "runs without "
-            + device.optionsInWords()
-            + ", with which it failed the accuracy check (`estafette doctor --self-test`"
-            + " tries again)");
+        String.format(
+            "%sruns without %s, with which it failed the accuracy check (`estafette doctor"
+                + " --self-test` tries again)",
+            subject(device), device.optionsInWords()));
     return new DeviceSettings(without.proved, faults, without.lost);
   }
 

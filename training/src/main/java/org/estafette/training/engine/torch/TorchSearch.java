@@ -225,12 +225,11 @@ public final class TorchSearch implements AutoCloseable {
               : seen.stream().filter(each -> each.isNamed(entry)).toList();
       if (meant.isEmpty()) {
         objections.add(
-            "device="
-                + entry
-                + ", but the PyTorch of "
-                + python.path()
-                + " has only "
-                + seen.stream().map(TorchDevice::name).collect(Collectors.joining(", ")));
+            String.format(
+                "device=%s, but the PyTorch of %s has only %s",
+                entry,
+                python.path(),
+                seen.stream().map(TorchDevice::name).collect(Collectors.joining(", "))));
         return List.of();
       }
       named.addAll(meant);

@@ -137,11 +137,9 @@ final class FormerTokenFiles {
       if (tokens.width() != width) {
         throw new UnreadableDataException(
             tokens.file().toString(),
-            "it has "
-                + tokens.width()
-                + " bytes per token (expected "
-                + width
-                + ", as in the other files)");
+            String.format(
+                "it has %s bytes per token (expected %s, as in the other files)",
+                tokens.width(), width));
       }
     }
     List<MemorySegment> train = memory(training);
@@ -187,11 +185,9 @@ final class FormerTokenFiles {
       throw new UnreadableDataException(
           file.toString(),
           all.byteSize(),
-          "unexpected end of file (expected "
-              + count
-              + " tokens of "
-              + width
-              + " bytes, according to its header)",
+          String.format(
+              "unexpected end of file (expected %s tokens of %s bytes, according to its header)",
+              count, width),
           null);
     }
     return new Tokens(file, all.asSlice(HEADER), width);
