@@ -41,7 +41,7 @@ public record Datasets(Facts facts, ReadProgress progress, Consumer<Notice> noti
     return new Datasets(Facts.NONE, progress, notices).open(config, null, false);
   }
 
-  /** A copy that opens data without showing progress or notices. */
+  /** A copy that gives no notices. */
   public Datasets quiet() {
     return new Datasets(facts, progress, _ -> {});
   }
