@@ -30,9 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class ManagementClient implements AutoCloseable {
   private static final String RUN = "/estafette/run";
 
-  /**
-   * The server answers commands within a minute, possibly only to say that they are still running.
-   */
+  /** The server answers a command within a minute, if only to say that it is still running. */
   private static final Duration TIMEOUT = Duration.ofSeconds(75);
 
   /** The server sends a heartbeat every ten seconds. */
@@ -43,14 +41,11 @@ public final class ManagementClient implements AutoCloseable {
   private final HttpClient http;
   private boolean identified;
 
-  /** A client of {@code target}. */
   public ManagementClient(ManagementTarget target) {
     this(target, IDLE_TIMEOUT);
   }
 
-  /**
-   * @param idleTimeout after which an event stream is considered dead
-   */
+  /** An event stream that is silent for {@code idleTimeout} counts as dead. */
   ManagementClient(ManagementTarget target, Duration idleTimeout) {
     this.target = target;
     this.idleTimeout = idleTimeout;
@@ -95,11 +90,7 @@ public final class ManagementClient implements AutoCloseable {
             .build());
   }
 
-  /**
-   * Parses an answer.
-   *
-   * @throws UnreachableException if it is not the answer of an Estafette node
-   */
+  /** Parses an answer, and throws an {@link UnreachableException} unless it is a node's. */
   public <T> T read(String answer, Class<T> type) {
     try {
       T value = Json.LINES.readValue(answer, type);
@@ -125,12 +116,10 @@ public final class ManagementClient implements AutoCloseable {
             .asText();
     if (!actualRun.equals(target.run())) {
       throw new UnreachableException(
-          where()
-              + " has "
-              + (actualRun.isEmpty() ? "no run" : "run " + actualRun)
-              + " (expected "
-              + target.run()
-              + ", which must have ended); select an active run with --run DIR or --url URL");
+          String.format(
+              "%s has %s (expected %s, which must have ended); select an active run with --run DIR"
+                  + " or --url URL",
+              where(), actualRun.isEmpty() ? "no run" : "run " + actualRun, target.run()));
     }
     identified = true;
   }
@@ -269,11 +258,10 @@ public final class ManagementClient implements AutoCloseable {
                   + " asks for a password: name the run with --run DIR instead of --url, pass its"
                   + " keys with --keys DIR, or a file such as its management.token with"
                   + " --password-file, or set ESTAFETTE_PASSWORD or ESTAFETTE_PASSWORD_FILE"
-              : where()
-                  + " rejected user "
-                  + target.user()
-                  + " with this password (expected the credentials in estafette.management or in"
-                  + " the node's key folder)");
+              : String.format(
+                  "%s rejected user %s with this password (expected the credentials in"
+                      + " estafette.management or in the node's key folder)",
+                  where(), target.user()));
     }
     try {
       JsonNode problem = Json.LINES.readTree(body);
@@ -327,11 +315,10 @@ public final class ManagementClient implements AutoCloseable {
         ? where()
             + " presents a certificate that this machine does not trust, such as one from"
             + " `estafette keys create`: pass the cluster's keys with --keys DIR"
-        : where()
-            + " presents a certificate that the authority in "
-            + target.keys().path()
-            + " did not issue, or issued for another host: "
-            + t.getMessage();
+        : String.format(
+            "%s presents a certificate that the authority in %s did not issue, or issued for"
+                + " another host: %s",
+            where(), target.keys().path(), t.getMessage());
   }
 
   private String where() {

@@ -25,9 +25,7 @@ public final class SharedFolder {
 
   private SharedFolder() {}
 
-  /**
-   * @throws ConfigException if the folder is on a file system that is known to promise less
-   */
+  /** Refuses a folder on a file system that is known not to give these guarantees. */
   public static void check(Path folder) throws IOException {
     check(folder.toRealPath().toString(), Platform.current().machine().mounts());
   }
@@ -50,12 +48,10 @@ public final class SharedFolder {
     }
     if (!weakness.isEmpty()) {
       throw new ConfigException(
-          "--job with "
-              + folder
-              + " on "
-              + weakness
-              + ", where two tasks could both coordinate (expected a local disk, Lustre, or NFS 3"
-              + " or later without nocto); choose another --out");
+          String.format(
+              "--job with %s on %s, where two tasks could both coordinate (expected a local disk,"
+                  + " Lustre, or NFS 3 or later without nocto); choose another --out",
+              folder, weakness));
     }
   }
 

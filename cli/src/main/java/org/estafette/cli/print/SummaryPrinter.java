@@ -194,13 +194,8 @@ public final class SummaryPrinter {
                   .collect(Collectors.joining()));
     } else {
       out.println(
-          "  sample    "
-              + command()
-              + " generate "
-              + path
-              + " --prompt \""
-              + prompt(config)
-              + "\"");
+          String.format(
+              "  sample    %s generate %s --prompt \"%s\"", command(), path, prompt(config)));
     }
   }
 
@@ -222,11 +217,7 @@ public final class SummaryPrinter {
     }
   }
 
-  /**
-   * The arguments of that command, for a shell.
-   *
-   * @param repeated as {@code TrainCommand.repeated}
-   */
+  /** The arguments of the resume command, for a shell, with the options that must be repeated. */
   public static String resumeArguments(RunFolder folder, List<String> repeated) {
     return forShell(
         Stream.concat(

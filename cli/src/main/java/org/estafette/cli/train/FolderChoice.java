@@ -70,20 +70,16 @@ public final class FolderChoice {
     if (options.out != null
         && !(Files.exists(options.out) && Files.isSameFile(named, options.out))) {
       throw new ConfigException(
-          "--resume "
-              + named
-              + " with --out "
-              + options.out
-              + " (expected one folder, since a run continues in its own); to keep the run as it"
-              + " is, resume a copy");
+          String.format(
+              "--resume %s with --out %s (expected one folder, since a run continues in its own);"
+                  + " to keep the run as it is, resume a copy",
+              named, options.out));
     }
     options.out = named;
     options.conf = null;
   }
 
-  /**
-   * Opens the run that the options describe: a new one, or an existing one with {@code --resume}.
-   */
+  /** Opens a new run as the options describe it, or an existing one with {@code --resume}. */
   static OpenedRun open(TrainingOptions options) throws IOException {
     takeNamedRun(options);
     return start(options, options.request()).open();
@@ -122,23 +118,18 @@ public final class FolderChoice {
     }
   }
 
-  /**
-   * Refuses to resume a run that a process of this machine or a job is still training.
-   *
-   * @throws ConfigException if there is one
-   */
+  /** Refuses to resume a run that a process of this machine or a job is still training. */
   static void checkInactive(RunFolder folder) throws InterruptedException {
     // A copy of the folder names the same process, but gets no heartbeats. Nor does a frozen run.
     if ((ManagementFile.isRunning(folder.path()) || Files.exists(JobLine.file(folder)))
         && new HeartbeatFile(folder.checkpoints(), System::nanoTime).awaitBeat()) {
       throw new ConfigException(
-          "--resume: the run in "
-              + folder.path()
-              + " is still active (expected one that has ended); watch it with `"
-              + SummaryPrinter.command("status --run", folder.path())
-              + "`, or end it first with `"
-              + SummaryPrinter.command("stop --run", folder.path())
-              + "`");
+          String.format(
+              "--resume: the run in %s is still active (expected one that has ended); watch it with"
+                  + " `%s`, or end it first with `%s`",
+              folder.path(),
+              SummaryPrinter.command("status --run", folder.path()),
+              SummaryPrinter.command("stop --run", folder.path())));
     }
   }
 

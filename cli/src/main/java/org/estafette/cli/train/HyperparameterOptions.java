@@ -13,6 +13,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
+import org.estafette.training.config.setting.DecimalText;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -61,11 +62,7 @@ public final class HyperparameterOptions {
   Map<String, String> given() {
     Map<String, String> given = new LinkedHashMap<>();
     if (rate != null) {
-      String number =
-          Double.isFinite(rate)
-              ? BigDecimal.valueOf(rate).stripTrailingZeros().toPlainString()
-              : rate.toString();
-      given.put(RATE, "--lr " + number);
+      given.put(RATE, "--lr " + (Double.isFinite(rate) ? DecimalText.plain(rate) : rate));
     }
     if (batch != null) {
       given.put(BATCH, "--batch " + batch);
@@ -79,11 +76,7 @@ public final class HyperparameterOptions {
     return given;
   }
 
-  /**
-   * Refuses values that no run can have, and a key that is given twice.
-   *
-   * @param typed the keys of {@code --set}
-   */
+  /** Refuses impossible values, and a key that is also among the {@code typed} ones of --set. */
   void check(Set<String> typed) {
     Map<String, String> given = given();
     if (rate != null && !(rate > 0 && Double.isFinite(rate))) {
@@ -139,13 +132,10 @@ public final class HyperparameterOptions {
     int parts = DeclaredKeys.reader(request.ofUser().tree()).get(ModelSection.ACCUMULATE);
     if (batch % parts != 0) {
       throw new ConfigException(
-          "--batch "
-              + batch
-              + " with model.accumulate = "
-              + parts
-              + " (expected a multiple of "
-              + parts
-              + ": --batch is the whole step, and model.accumulate the number of its parts)");
+          String.format(
+              "--batch %s with model.accumulate = %s (expected a multiple of %s: --batch is the"
+                  + " whole step, and model.accumulate the number of its parts)",
+              batch, parts, parts));
     }
     return request.withGiven(
         given.withDerived(BATCH, batch / parts, "--batch, divided by model.accumulate"));
@@ -160,11 +150,9 @@ public final class HyperparameterOptions {
       int begun = request.asBegun().model().lora().map(LoraConfig::rank).orElse(0);
       if (begun != rank) {
         throw new ConfigException(
-            "--rank "
-                + rank
-                + " for a run that "
-                + (begun == 0 ? "trains all weights" : "began with rank " + begun)
-                + " (expected no --rank with --resume, or a new run)");
+            String.format(
+                "--rank %s for a run that %s (expected no --rank with --resume, or a new run)",
+                rank, begun == 0 ? "trains all weights" : "began with rank " + begun));
       }
     } else if (request.known().model() == null) {
       ModelSection ofFile = request.withGiven(request.given().without(RANK)).resolve().model();
@@ -183,14 +171,10 @@ public final class HyperparameterOptions {
       String digits =
           BigDecimal.valueOf(given).movePointLeft(exponent).stripTrailingZeros().toPlainString();
       throw new ConfigException(
-          given().get(RATE)
-              + " would ruin the model (expected a rate far below 1 for "
-              + optimizer
-              + "); did you mean --lr "
-              + digits
-              + "e-"
-              + exponent
-              + "?");
+          String.format(
+              "%s would ruin the model (expected a rate far below 1 for %s); did you mean --lr"
+                  + " %se-%s?",
+              given().get(RATE), optimizer, digits, exponent));
     }
   }
 }

@@ -43,18 +43,14 @@ final class SettingNotes {
     if (config.model().context() > positions) {
       notes.add(
           Notice.note(
-              "a context of "
-                  + config.model().context()
-                  + " tokens is longer than the "
-                  + positions
-                  + " that the model was made for"));
+              String.format(
+                  "a context of %s tokens is longer than the %s that the model was made for",
+                  config.model().context(), positions)));
     }
     return notes;
   }
 
-  /**
-   * The answer to {@code --explain}: a paragraph for each key, with what else acts on its value.
-   */
+  /** The answer to {@code --explain}: a paragraph for each key, with what else affects it. */
   static String explain(RunConfig config, List<String> names) {
     List<String> paragraphs = new ArrayList<>();
     for (String name : names) {

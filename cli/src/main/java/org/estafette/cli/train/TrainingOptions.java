@@ -289,9 +289,7 @@ public final class TrainingOptions {
         .withOption("--faults", "faults.enabled", faults == null ? null : true);
   }
 
-  /**
-   * Adds {@code --model} and {@code --base} to a request, and refuses options that do not suit it.
-   */
+  /** Adds {@code --model} and {@code --base} to a request, and refuses unsuitable options. */
   public Request withModel(Request request) throws IOException {
     PretrainedModel pretrained = model == null ? null : openModel(request);
     Request all =
@@ -328,10 +326,8 @@ public final class TrainingOptions {
     return BundledFaultPlans.find(given)
         .orElseThrow(() ->
             new ConfigException(
-                "--faults "
-                    + given
-                    + " (expected a file, or one of "
-                    + String.join(", ", BundledFaultPlans.names())
-                    + ")"));
+                String.format(
+                    "--faults %s (expected a file, or one of %s)",
+                    given, String.join(", ", BundledFaultPlans.names()))));
   }
 }

@@ -23,11 +23,7 @@ import org.estafette.training.config.setting.Source;
 public final class Explanation {
   private Explanation() {}
 
-  /**
-   * Refuses a name that is neither a key nor a section.
-   *
-   * @param option with which the user has asked, for the message
-   */
+  /** Refuses a name that is neither a key nor a section. The message names the {@code option}. */
   public static void check(String option, String name) {
     String key = ConfigReader.shortName(name);
     if (!key.matches("[\\w-]+(\\.[\\w-]+)*")) {
@@ -59,11 +55,11 @@ public final class Explanation {
         .skip(1)
         .forEach(s ->
             lines.add(
-                "  replaces  "
-                    + shown(key, s.value())
-                    + " from "
-                    + source(s)
-                    + reason(s).map(why -> ": " + why).orElse("")));
+                String.format(
+                    "  replaces  %s from %s%s",
+                    shown(key, s.value()),
+                    source(s),
+                    reason(s).map(why -> ": " + why).orElse(""))));
     config
         .settings()
         .in(ChosenMethods.asOption(key))

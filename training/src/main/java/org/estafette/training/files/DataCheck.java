@@ -65,8 +65,10 @@ public final class DataCheck {
     RunConfig config = parts.config();
     DataReading reading = new DataReading(config);
     DataManifest now =
-        reading.manifest(parts.dataset(), recorded == null ? List.of() : recorded.pieces, notices);
-    List<String> changes = new ArrayList<>(recorded == null ? List.of() : recorded.head.changes());
+        reading.manifest(
+            parts.dataset(), recorded == null ? List.of() : recorded.pieces(), notices);
+    List<String> changes =
+        new ArrayList<>(recorded == null ? List.of() : recorded.head().changes());
     DataChange change =
         (recorded == null ? bySize(before, config, now) : DataChange.between(recorded, now))
             .orElse(null);
@@ -79,13 +81,12 @@ public final class DataCheck {
       if (!isOnlyOutput(change, reading)) {
         if (recorded != null && change.hasSameFiles(recorded, now) && readsAlike(before, config)) {
           throw new ConfigException(
-              "the run in "
-                  + folder.path()
-                  + " would now get other tokens from "
-                  + DataChange.reread(recorded, now)
-                  + " (expected the same, as neither files nor settings have changed); if the text"
-                  + " is not UTF-8, set data.encoding to what the run began with, and otherwise"
-                  + " start a new run from the checkpoint with --model");
+              String.format(
+                  "the run in %s would now get other tokens from %s (expected the same, as neither"
+                      + " files nor settings have changed); if the text is not UTF-8, set"
+                      + " data.encoding to what the run began with, and otherwise start a new run"
+                      + " from the checkpoint with --model",
+                  folder.path(), DataChange.reread(recorded, now)));
         }
         if (occasion != Occasion.RESUME) {
           throw refusal(change, occasion, folder, config, parts.dataset());
@@ -125,7 +126,7 @@ public final class DataCheck {
   public static void ofFiles(
       RunFolder folder, RunConfig config, Occasion occasion, Consumer<Notice> notices)
       throws IOException {
-    DataManifest.Head head = DataManifest.head(folder).orElse(null);
+    DataManifest.Head head = DataManifest.firstLine(folder).orElse(null);
     if (head == null || head.pieces() == 0) {
       return;
     }
@@ -137,11 +138,7 @@ public final class DataCheck {
     }
   }
 
-  /**
-   * Checks the tokens that a standby has read.
-   *
-   * @throws ConfigException if they are not the run's
-   */
+  /** Refuses the tokens that a standby has read unless they are the run's. */
   public static void ofStandby(RunFolder folder, RunParts parts, Consumer<Notice> notices)
       throws IOException {
     RunConfig config = parts.config();
@@ -161,14 +158,14 @@ public final class DataCheck {
       return;
     }
     Optional<DataChange> change =
-        DataChange.between(recorded, reading.manifest(dataset, recorded.pieces, notices));
+        DataChange.between(recorded, reading.manifest(dataset, recorded.pieces(), notices));
     if (change.isPresent() && !isOnlyOutput(change.get(), reading)) {
       throw refusal(change.get(), occasion, folder, config, dataset);
     }
   }
 
   private static Optional<DataChange> bySize(RunConfig before, RunConfig config, DataManifest now) {
-    long size = now.head.trainingTokens();
+    long size = now.head().trainingTokens();
     return config.epochs().off() || before.data().size() == size
         ? Optional.empty()
         : Optional.of(DataChange.ofSize(before.data().size(), size));
@@ -201,25 +198,23 @@ public final class DataCheck {
       DataChange change, Occasion occasion, RunFolder folder, RunConfig config, Dataset dataset) {
     if (occasion == Occasion.TRIAL) {
       return new ConfigException(
-          "the trial in "
-              + folder.path()
-              + " had other data: "
-              + change.what()
-              + " (expected no change, so that the trials compare); put the data back as it was, or"
-              + " begin a new sweep");
+          String.format(
+              "the trial in %s had other data: %s (expected no change, so that the trials compare);"
+                  + " put the data back as it was, or begin a new sweep",
+              folder.path(), change.what()));
     }
     String otherwise =
         occasion == Occasion.FINISHED || isFixed(change, config, dataset)
             ? "choose another --out for a run on the new data"
             : "add --resume to `estafette train` to go on with the new data";
     return new ConfigException(
-        "the run in "
-            + folder.path()
-            + (occasion == Occasion.FINISHED ? " has finished on" : " was trained on")
-            + " other data: "
-            + change.what()
-            + " (expected no change); put the data back as it was, or "
-            + otherwise);
+        String.format(
+            "the run in %s%s other data: %s (expected no change); put the data back as it was, or"
+                + " %s",
+            folder.path(),
+            occasion == Occasion.FINISHED ? " has finished on" : " was trained on",
+            change.what(),
+            otherwise));
   }
 
   /** The tokens of the checkpoint from which the run goes on. */

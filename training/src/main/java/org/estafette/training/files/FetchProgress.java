@@ -19,9 +19,7 @@ final class FetchProgress {
   private final Pace pace;
   private final AtomicLong received = new AtomicLong();
 
-  /**
-   * @param before the bytes of {@code total} that are there already
-   */
+  /** {@code before} of the {@code total} bytes are there already. */
   FetchProgress(Part part, long total, long before, Consumer<Notice> notices, LongSupplier clock) {
     this("the " + part.label, total, before, notices, clock);
   }
@@ -54,16 +52,13 @@ final class FetchProgress {
       notices.accept(
           Notice.of(
               Label.FETCHING,
-              what
-                  + ": "
-                  + 100 * (before + sum) / total
-                  + " % of "
-                  + Sizes.bytes(total)
-                  + " at "
-                  + Sizes.bytes((long) rate)
-                  + "/s, "
-                  + Sizes.seconds((total - before - sum) / rate)
-                  + " left"));
+              String.format(
+                  "%s: %s %% of %s at %s/s, %s left",
+                  what,
+                  100 * (before + sum) / total,
+                  Sizes.bytes(total),
+                  Sizes.bytes((long) rate),
+                  Sizes.seconds((total - before - sum) / rate))));
     }
   }
 

@@ -82,9 +82,7 @@ public final class OutdatedCopies {
     return keys;
   }
 
-  /**
-   * @param parts all that one key can name
-   */
+  /** The {@code parts} are all those that one key can name. */
   private boolean areOutdated(List<Part> parts, FileManifest manifest) throws IOException {
     List<Part> named = parts.stream().filter(configured::namesFile).toList();
     List<Part> ofRun =
@@ -165,11 +163,10 @@ public final class OutdatedCopies {
       Retries.checkInterrupt();
       notices.accept(
           Notice.caution(
-              "the cache cannot record that "
-                  + VisibleText.of(copy.root().toString())
-                  + " is a copy ("
-                  + UserCache.reason(e)
-                  + "), so a run on other data may take it for this node's own"));
+              String.format(
+                  "the cache cannot record that %s is a copy (%s), so a run on other data may take"
+                      + " it for this node's own",
+                  VisibleText.of(copy.root().toString()), UserCache.reason(e))));
     }
   }
 

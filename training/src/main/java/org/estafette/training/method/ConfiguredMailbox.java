@@ -17,7 +17,7 @@ public final class ConfiguredMailbox {
   /** The key of a mailbox's section that names a class. */
   private static final String POLICY = "policy";
 
-  /** More would save little, and the first of them would wait longer for its answer. */
+  /** Merging more pushes would save little, and the first would wait longer for its answer. */
   private static final int MOST_MERGED = 16;
 
   private ConfiguredMailbox() {}
@@ -29,9 +29,7 @@ public final class ConfiguredMailbox {
         : ConfiguredMethods.mailboxOfRule(config);
   }
 
-  /**
-   * Whether a user's {@link Mailbox} for a server is named, which may keep any number of updates.
-   */
+  /** Whether the user names a server's {@link Mailbox}, which may keep any number of updates. */
   public static boolean hasOwnMethod(RunConfig config) {
     return config.mailbox().isA(Mailbox.class) && !config.mailbox().isOfPeers();
   }
@@ -46,11 +44,10 @@ public final class ConfiguredMailbox {
     String name = name(config);
     if (config.mailbox().isOfPeers() && !config.withoutServer()) {
       throw new ConfigException(
-          "estafette.mailbox = "
-              + name
-              + ", with strategy = "
-              + config.strategy()
-              + " (expected gossip or relay: a PeerMailbox runs in workers without a server)");
+          String.format(
+              "estafette.mailbox = %s, with strategy = %s (expected gossip or relay: a PeerMailbox"
+                  + " runs in workers without a server)",
+              name, config.strategy()));
     }
     if (namesClass(config)) {
       return instance(config) instanceof UpdateQueue own ? own : new FifoQueue(options);
@@ -63,16 +60,16 @@ public final class ConfiguredMailbox {
               + "; expected "
               + MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
     }
-    // The other method's name is also that of a queue, which suits only one pace of the workers.
+    // "relay" and "gossip" also name queues: one for synchronous workers, one for asynchronous
+    // ones. A strategy may name the other's queue only if it suits the workers' pace.
     if (config.withoutServer()
         && !name.equals(config.strategyKind().toString())
         && name.equals(ConfiguredPeers.asynchronous(config) ? "relay" : "gossip")) {
       throw new ConfigException(
-          "estafette.mailbox = "
-              + name
-              + ", with strategy = "
-              + config.strategy()
-              + " (expected only one of them, as each is a method)");
+          String.format(
+              "estafette.mailbox = %s, with strategy = %s (expected only one of them, as each is a"
+                  + " method)",
+              name, config.strategy()));
     }
     return UserClasses.call("mailbox", name, () -> provider.create(options));
   }
@@ -112,8 +109,9 @@ public final class ConfiguredMailbox {
   }
 
   /**
-   * A rule without a momentum period has its pushes merged too. A user's strategy or mailbox may
-   * count on single ones, and a simulated server gains no time by it.
+   * The most pushes that the queue merges. Pushes are merged even for a rule without a momentum
+   * period, except where a user's strategy or mailbox may expect single pushes, or the server is
+   * simulated and gains no time.
    */
   private static int period(RunConfig config) {
     int ofRule = ConfiguredMethods.mailboxPeriod(config);

@@ -57,20 +57,14 @@ record JoinRequest(
   /** A tensor that the process can exchange. */
   record Tensor(String name, List<Integer> shape, Need need) {}
 
-  /**
-   * Reads the message.
-   *
-   * @throws IllegalArgumentException if it violates the protocol
-   */
+  /** Throws an {@link IllegalArgumentException} if the message violates the protocol. */
   static JoinRequest read(JsonNode message) {
     int version = message.path("join").asInt();
     if (version != VERSION) {
       throw new IllegalArgumentException(
-          "speaks version "
-              + message.path("join")
-              + " of the protocol (expected "
-              + VERSION
-              + "; is its client from this release?)");
+          String.format(
+              "speaks version %s of the protocol (expected %s; is its client from this release?)",
+              message.path("join"), VERSION));
     }
     List<Tensor> tensors = new ArrayList<>();
     Set<String> names = new HashSet<>();

@@ -33,11 +33,7 @@ public final class EnginePython {
   private static volatile BiPredicate<String, Boolean> offer = (_, _) -> false;
   private static volatile Map<String, String> variables = System.getenv();
 
-  /**
-   * The result of a search.
-   *
-   * @param seen all that were looked at, in the order of the search
-   */
+  /** All Pythons that a search has looked at, in its order. */
   public record Found(List<Interpreter> seen) {
     /** Those that have the libraries, with untested versions last. */
     public List<Interpreter> usable() {
@@ -63,11 +59,10 @@ public final class EnginePython {
           seen.isEmpty()
               ? "there is no Python in an active environment or on the PATH"
               : seen.stream().map(Interpreter::describe).collect(Collectors.joining("; "));
-      return "the PyTorch engine is not installed: "
-          + looked
-          + ". `estafette engine install` installs it, or "
-          + VARIABLE
-          + " names a Python that has the libraries";
+      return String.format(
+          "the PyTorch engine is not installed: %s. `estafette engine install` installs it, or %s"
+              + " names a Python that has the libraries",
+          looked, VARIABLE);
     }
   }
 
@@ -136,12 +131,12 @@ public final class EnginePython {
     if (!found.isUsable()) {
       throw PlainCause.attach(
           new ConfigException(
-              found.describe()
-                  + "; expected a Python with "
-                  + Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" "))
-                  + ". Install these there, or unset "
-                  + VARIABLE
-                  + " and run `estafette engine install`"),
+              String.format(
+                  "%s; expected a Python with %s. Install these there, or unset %s and run"
+                      + " `estafette engine install`",
+                  found.describe(),
+                  Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" ")),
+                  VARIABLE)),
           "the Python that it has chosen for PyTorch cannot be used");
     }
     return found;

@@ -31,9 +31,7 @@ public final class Rewards implements Judge {
   private final List<Part> parts = new ArrayList<>();
   private final Problems problems;
 
-  /**
-   * @throws ConfigException if this machine's user has not named one of the functions
-   */
+  /** Throws a {@link ConfigException} for a function that this machine's user has not named. */
   public Rewards(RunConfig config, Problems problems, RewardProcess process) {
     this.problems = problems;
     RewardsSection keys = config.rewards();
@@ -73,11 +71,7 @@ public final class Rewards implements Judge {
     return found.getFirst();
   }
 
-  /**
-   * Loads the functions, and makes sure that each score suits some problem.
-   *
-   * @throws ConfigException otherwise
-   */
+  /** Loads the functions, and refuses a score that suits no problem. */
   public void check(Consumer<String> output) {
     for (Part part : parts) {
       Function<Question, String> lack =
@@ -86,15 +80,12 @@ public final class Rewards implements Judge {
         Question first = problems.questions().getFirst();
         throw PlainCause.attach(
             new ConfigException(
-                "--reward "
-                    + part.name()
-                    + " suits no problem: the expected answer in "
-                    + VisibleText.of(first.place())
-                    + " has "
-                    + lack.apply(first)
-                    + " (expected one to compare with); name its field with --fields"
-                    + " completion=FIELD. Only FILE.py:FUNCTION and a regex:PATTERN without a"
-                    + " capturing group need none"),
+                String.format(
+                    "--reward %s suits no problem: the expected answer in %s has %s (expected one"
+                        + " to compare with); name its field with --fields completion=FIELD. Only"
+                        + " FILE.py:FUNCTION and a regex:PATTERN without a capturing group need"
+                        + " none",
+                    part.name(), VisibleText.of(first.place()), lack.apply(first))),
             "a reward suits none of its problems");
       }
     }
@@ -151,9 +142,7 @@ public final class Rewards implements Judge {
     return lacks.contains("") ? "" : lacks.getFirst();
   }
 
-  /**
-   * @param output receives the lines that functions print
-   */
+  /** {@code output} receives the lines that functions print. */
   public Grades grade(List<Answer> answers, Consumer<String> output) {
     return new Grading(answers, output).run();
   }

@@ -28,9 +28,7 @@ public final class NodeTls {
   private final ReloadingKeyFolder keys;
   private final Predicate<String> validInvitation;
 
-  /**
-   * @param validInvitation is asked about the id, if a peer's certificate names an invitation
-   */
+  /** {@code validInvitation} is asked about the id, if a peer's certificate names an invitation. */
   public NodeTls(Path folder, Predicate<String> validInvitation) {
     this.keys = new ReloadingKeyFolder(folder);
     this.validInvitation = validInvitation;
@@ -83,13 +81,10 @@ public final class NodeTls {
           return null;
         }
         return new SSLException(
-            "the "
-                + who
-                + " has a certificate for "
-                + theirs.stream().map(CertificateInfo::printable).toList()
-                + " (expected at least one name of "
-                + ours
-                + ": all nodes of a cluster share a name)");
+            String.format(
+                "the %s has a certificate for %s (expected at least one name of %s: all nodes of a"
+                    + " cluster share a name)",
+                who, theirs.stream().map(CertificateInfo::printable).toList(), ours));
       }
       return new SSLException("the " + who + " presented no X.509 certificate");
     } catch (SSLPeerUnverifiedException e) {

@@ -68,11 +68,7 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
     }
   }
 
-  /**
-   * Closes the links to the hosts that are lost.
-   *
-   * @param last the highest number that the coordinator has given out
-   */
+  /** Closes the links to lost hosts. {@code last} is the highest number that has been given out. */
   public void update(int last, List<PacketPeer> live) {
     roster = new Roster(last, live.stream().collect(Collectors.toMap(PacketPeer::host, h -> h)));
     closeLost();
@@ -146,11 +142,9 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
   private static void check(Packet packet) {
     if (packet.head().length > Packet.MAX_HEAD) {
       throw new IllegalArgumentException(
-          "a packet's head has "
-              + packet.head().length
-              + " bytes (expected at most "
-              + Packet.MAX_HEAD
-              + ")");
+          String.format(
+              "a packet's head has %s bytes (expected at most %s)",
+              packet.head().length, Packet.MAX_HEAD));
     }
     Lease payload = packet.payload();
     if (payload != null && !(payload.vector() instanceof Float32Vector)) {

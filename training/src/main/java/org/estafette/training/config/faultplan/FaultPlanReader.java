@@ -27,11 +27,7 @@ public final class FaultPlanReader {
 
   private FaultPlanReader() {}
 
-  /**
-   * Reads a plan from a file.
-   *
-   * @throws ConfigException if the file cannot be read, a key is unknown or a value is out of range
-   */
+  /** Reads a file. An unreadable file, unknown key or wrong value is a {@link ConfigException}. */
   public static FaultPlan read(Path file) {
     Config config =
         HoconFile.parse(
@@ -88,11 +84,9 @@ public final class FaultPlanReader {
     for (String top : config.root().keySet()) {
       if (!top.equals("faults")) {
         throw new ConfigException(
-            "unknown key "
-                + top
-                + " ("
-                + config.root().get(top).origin().description()
-                + "); a fault plan is a section 'faults { … }'");
+            String.format(
+                "unknown key %s (%s); a fault plan is a section 'faults { … }'",
+                top, config.root().get(top).origin().description()));
       }
     }
     if (!(config.root().get("faults") instanceof ConfigObject root)) {

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -87,15 +88,12 @@ public final class MethodKind<P extends MethodProvider> {
   public static final MethodKind<LocalStepsProvider> LOCAL_STEPS =
       new MethodKind<>("local-steps.schedule", LocalStepsProvider.class);
 
-  /** Learning-rate schedules. */
   public static final MethodKind<LearningRateProvider> LEARNING_RATE =
       new MethodKind<>("schedule.kind", LearningRateProvider.class);
 
-  /** Models. */
   public static final MethodKind<ModelProvider> MODEL =
       new MethodKind<>("model.kind", ModelProvider.class);
 
-  /** Datasets. */
   public static final MethodKind<DatasetProvider> DATA =
       new MethodKind<>("data.kind", DatasetProvider.class);
 
@@ -256,19 +254,15 @@ public final class MethodKind<P extends MethodProvider> {
             && written.equals(method.getClass().getName())
             && !typed.test(kind.key)) {
           throw new ConfigException(
-              "the run has "
-                  + kind.key
-                  + " = "
-                  + written
-                  + " (expected "
-                  + method.methodInfo().name()
-                  + ": an invited node takes a built-in method only by its name)");
+              String.format(
+                  "the run has %s = %s (expected %s: an invited node takes a built-in method only"
+                      + " by its name)",
+                  kind.key, written, method.methodInfo().name()));
         }
       }
     }
   }
 
-  /** The registered methods. */
   public Methods<P> methods() {
     return methods;
   }
@@ -278,11 +272,7 @@ public final class MethodKind<P extends MethodProvider> {
     return methods.find(name).isPresent() || name.contains(".") || UserClasses.exists(name);
   }
 
-  /**
-   * The provider of the chosen method.
-   *
-   * @throws ConfigException if there is no such method or class
-   */
+  /** The provider of the chosen method; a {@link ConfigException} if there is none. */
   public P provider(MethodChoice choice) {
     return methods.find(choice.name()).orElseGet(() -> own(choice.name()));
   }
@@ -301,11 +291,7 @@ public final class MethodKind<P extends MethodProvider> {
         .orElseGet(() -> type.cast(made));
   }
 
-  /**
-   * The values of the method's options.
-   *
-   * @throws ConfigException if an option of a user's class is out of range
-   */
+  /** The values of the method's options. Those of a user's class are checked only here. */
   public OptionValues values(MethodChoice choice, P provider) {
     if (methods.find(choice.name()).isPresent()) {
       return choice.values();
@@ -327,6 +313,11 @@ public final class MethodKind<P extends MethodProvider> {
     return UserClasses.call(key, choice.name(), () -> call.apply(provider));
   }
 
+  /** Calls the chosen method's provider with the values of its options. */
+  public <T> T create(MethodChoice choice, BiFunction<P, OptionValues, T> call) {
+    return make(choice, provider -> call.apply(provider, values(choice, provider)));
+  }
+
   /** The configured method. */
   public MethodChoice choose(SectionReader v, StrategyKind strategy) {
     return choose(v, strategy, v.text(key));
@@ -342,11 +333,9 @@ public final class MethodKind<P extends MethodProvider> {
       if (!knows(name)) {
         throw v.invalid(
             key,
-            "one of "
-                + String.join(", ", methods.names())
-                + ", or a class; did you mean "
-                + NameSuggestion.nearest(name, methods.names())
-                + "?");
+            String.format(
+                "one of %s, or a class; did you mean %s?",
+                String.join(", ", methods.names()), NameSuggestion.nearest(name, methods.names())));
       }
       // A user's class. It is instantiated only by commands that need it, and checked then.
       return new MethodChoice(name, OptionValues.none(), own);
