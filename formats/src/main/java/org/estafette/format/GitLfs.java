@@ -28,7 +28,6 @@ public final class GitLfs {
     }
   }
 
-  /** Whether the content of a file is a pointer. */
   public static boolean isPointer(byte[] content) {
     return new String(content, StandardCharsets.ISO_8859_1).startsWith("version https://git-lfs");
   }

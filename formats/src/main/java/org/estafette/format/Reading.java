@@ -70,7 +70,6 @@ public enum Reading {
               "How a stored run reads its data, if not as a new run does; it cannot be set.")
           .in(Scope.RUN);
 
-  /** Those of a request. */
   public static Set<Reading> of(DatasetRequest request) {
     return parse(request.get(KEY));
   }
@@ -96,7 +95,6 @@ public enum Reading {
     return all;
   }
 
-  /** The reverse of {@link #parse}. */
   public static String value(Collection<Reading> all) {
     return all.stream().sorted().map(Reading::word).collect(Collectors.joining(" "));
   }

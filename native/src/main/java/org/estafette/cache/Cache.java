@@ -122,7 +122,7 @@ public final class Cache {
     this.census = Census.of(folder);
   }
 
-  /** It need not exist yet. */
+  /** The cache's folder, which need not exist yet. */
   public Path folder() {
     return folder;
   }
@@ -381,7 +381,7 @@ public final class Cache {
         : entry;
   }
 
-  /** Null if nothing is going to be written. */
+  /** The entries to remove for these claims; null if nothing is going to be written. */
   private @Nullable Eviction toRemove(List<Claim> claims) throws IOException {
     Map<CacheEntry, Long> wanted = new LinkedHashMap<>();
     for (Claim claim : claims) {

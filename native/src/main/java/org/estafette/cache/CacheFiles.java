@@ -44,13 +44,11 @@ public final class CacheFiles {
   /** A folder with fewer names is quick to list. */
   private static final int SMALL_FOLDER = 64;
 
-  /** Writes a file or fills a folder. */
   @FunctionalInterface
   public interface Writer {
     void write(Path part) throws IOException;
   }
 
-  /** Says whether an entry is there and complete. */
   @FunctionalInterface
   public interface Check {
     boolean isComplete(Path entry) throws IOException;
@@ -183,12 +181,12 @@ public final class CacheFiles {
     }
   }
 
-  /** Nothing for a link, or for what is no readable folder. */
+  /** A folder's children, sorted; empty for a link or for an unreadable folder. */
   static List<Path> children(Path folder) {
     return isFolder(folder) ? unsorted(folder).stream().sorted().toList() : List.of();
   }
 
-  /** The same in any order, and it follows a link. */
+  /** As {@link #children}, but unsorted, and a link is followed. */
   static List<Path> unsorted(Path folder) {
     return first(Long.MAX_VALUE, folder);
   }

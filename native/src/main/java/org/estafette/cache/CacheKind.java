@@ -75,7 +75,6 @@ public enum CacheKind {
     return this == BASE || this == TOKENS;
   }
 
-  /** Its name for users. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

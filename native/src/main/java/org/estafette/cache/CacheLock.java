@@ -87,7 +87,6 @@ public final class CacheLock implements AutoCloseable {
     }
   }
 
-  /** Whether somebody has {@linkplain #take taken} the lock of an entry. */
   static boolean isTaken(Path entry) {
     try {
       Threads threads = Threads.join(entry);

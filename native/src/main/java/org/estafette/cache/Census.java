@@ -56,7 +56,6 @@ final class Census {
     return OF_FOLDER.computeIfAbsent(folder, Census::new);
   }
 
-  /** Has the next update read the names. */
   void outdate() {
     updatesLeft = 0;
   }
@@ -130,12 +129,10 @@ final class Census {
     return found.stream().flatMap(Found::measure).toList();
   }
 
-  /** Whether no entries are missing. */
   boolean isComplete() {
     return measuring == null;
   }
 
-  /** Waits for the missing entries. */
   void complete() {
     CompletableFuture<List<Measured>> result = measuring;
     measuring = null;
@@ -187,7 +184,7 @@ final class Census {
     return bytes;
   }
 
-  /** Those of the entries in one folder. */
+  /** The bytes of the entries in one folder. */
   long bytesIn(Path folder) {
     return bytesByFolder.getOrDefault(folder, 0L);
   }

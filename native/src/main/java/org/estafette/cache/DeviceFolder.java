@@ -6,7 +6,6 @@ package org.estafette.cache;
  * alone.
  */
 public interface DeviceFolder {
-  /** The folder's name in {@link UserCache#programs}. */
   String name();
 
   /** What users call the kernels, such as "OpenCL kernels". */

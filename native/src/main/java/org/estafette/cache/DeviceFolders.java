@@ -14,7 +14,7 @@ final class DeviceFolders {
 
   private DeviceFolders() {}
 
-  /** The one in which an entry lies. */
+  /** The device folder that contains an entry. */
   static Optional<DeviceFolder> around(Path entry) {
     return ALL.stream()
         .filter(f -> entry.endsWith(f.name() + "/" + CacheFiles.name(entry)))

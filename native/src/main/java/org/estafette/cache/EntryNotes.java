@@ -18,7 +18,7 @@ import org.estafette.platform.Platform;
  * users}, which the system frees however the process ends.
  */
 record EntryNotes(Path folder) {
-  /** Has the notes of the entries beside it. */
+  /** The folder that holds the notes of the entries beside it. */
   static final String FOLDER = ".notes";
 
   /** The uses by this process that have not ended. */
@@ -123,7 +123,7 @@ record EntryNotes(Path folder) {
     return CacheFiles.readNumber(size()).orElse(0);
   }
 
-  /** Empty if that is unknown. */
+  /** What the entry is about; empty if that is unknown. */
   String about() {
     return CacheFiles.read(folder.resolve("about"));
   }

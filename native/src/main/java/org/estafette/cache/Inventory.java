@@ -26,7 +26,7 @@ record Inventory(Path folder) {
 
   /** An entry of which a folder has the name, a part or the notes. */
   record Found(CacheEntry entry, List<Path> parts) {
-    /** Nothing if it is not ours after all. */
+    /** Empty if the entry turns out not to belong to the cache. */
     Stream<Measured> measure() {
       return CacheFiles.isLink(entry.path())
           ? Stream.empty()

@@ -55,13 +55,13 @@ record Measured(CacheEntry entry, List<Path> parts, List<Path> content, long byt
     return of(entry, parts);
   }
 
-  /** Whether anything of ours is there, be it only notes. */
+  /** Whether the entry or at least its notes are on the disk. */
   boolean exists() {
     // The notes of fetched files are written first. Their names alone are too common.
     return (entry.kind() != CacheKind.FETCHED && !content.isEmpty()) || entry.notes().exist();
   }
 
-  /** Whether it has been made, so that its size stays. */
+  /** Whether the entry is complete, so that its size no longer changes. */
   boolean isMade() {
     return entry.kind().isMadeOnce() && content.stream().anyMatch(own -> !parts.contains(own));
   }

@@ -6,7 +6,6 @@ import java.io.IOException;
 public abstract sealed class NoRoomException extends IOException {
   private static final long serialVersionUID = 1;
 
-  /** The bytes that were asked for. */
   public final long needed;
 
   private NoRoomException(String message, long needed) {
@@ -33,11 +32,9 @@ public abstract sealed class NoRoomException extends IOException {
     }
   }
 
-  /** The disk is too small. */
   public static final class BeyondDisk extends NoRoomException {
     private static final long serialVersionUID = 1;
 
-    /** The bytes that are free, or could be. */
     public final long free;
 
     BeyondDisk(long needed, long free) {

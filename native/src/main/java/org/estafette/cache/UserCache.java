@@ -81,7 +81,7 @@ public final class UserCache {
     }
   }
 
-  /** It need not exist yet. */
+  /** The cache's folder, which need not exist yet. */
   public static Path folder() {
     if (!variable(VARIABLE).isEmpty()) {
       return Path.of(variable(VARIABLE)).toAbsolutePath();
@@ -103,7 +103,6 @@ public final class UserCache {
     return value == null ? "" : value.strip();
   }
 
-  /** A file name that stands for these lines. */
   public static String key(List<String> lines) {
     byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
     return HexFormat.of().formatHex(Sha256.of(text), 0, 16);

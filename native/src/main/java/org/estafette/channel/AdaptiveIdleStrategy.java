@@ -53,7 +53,7 @@ final class AdaptiveIdleStrategy {
     }
   }
 
-  /** Takes in all bytes that long frames have moved so far. */
+  /** Takes the total of the bytes that long frames have transferred so far. */
   void moved(long bytes, long now) {
     long since = bytes - bytesBefore;
     if (since >= TRICKLE_BYTES || now - periodBegan >= PERIOD_NANOS) {

@@ -75,12 +75,10 @@ public record ChannelConfig(
    */
   private static final int MAX_IPC_TERM = 128 * 1024;
 
-  /** Maximum term length in shared memory without a ring. */
   private static final int MAX_IPC_TERM_WITHOUT_RING = 512 * 1024;
 
   private static final int MAX_RING = 1 << 30;
 
-  /** Where the media driver runs. */
   public enum Driver {
     /** In another JVM on this machine, in the same directory. */
     ELSEWHERE,
@@ -90,7 +88,6 @@ public record ChannelConfig(
     OWN_THREAD
   }
 
-  /** How the channel's thread idles. */
   public enum Idle {
     /** Yields briefly, then sleeps with increasing duration; uses almost no CPU when idle. */
     ADAPTIVE,
@@ -144,7 +141,6 @@ public record ChannelConfig(
     }
   }
 
-  /** Term length of streams in shared memory. */
   int ipcTermLength() {
     return Math.min(termLength, ringBytes > 0 ? MAX_IPC_TERM : MAX_IPC_TERM_WITHOUT_RING);
   }
@@ -187,7 +183,6 @@ public record ChannelConfig(
     return Math.min(LOOPBACK_MTU, ipcTermLength() / 8);
   }
 
-  /** The shared-memory directory for this user's node {@code name}. */
   public static Path directoryFor(String name) {
     String user = System.getProperty("user.name", "user").replaceAll("[^A-Za-z0-9._-]", "_");
     return ShmCheck.sharedMemory()
@@ -199,7 +194,6 @@ public record ChannelConfig(
     return new Builder(name, run);
   }
 
-  /** Builds a {@link ChannelConfig}. */
   public static final class Builder {
     private final String name;
     private final long run;
@@ -228,19 +222,16 @@ public record ChannelConfig(
       this.directory = directoryFor(name);
     }
 
-    /** See {@link ChannelConfig#directory}. */
     public Builder directory(Path value) {
       directory = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#driver}. */
     public Builder driver(Driver value) {
       driver = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#key}. */
     public Builder key(@Nullable FrameKey value) {
       key = value;
       return this;
@@ -253,73 +244,61 @@ public record ChannelConfig(
       return this;
     }
 
-    /** See {@link ChannelConfig#udpMtu}. */
     public Builder udpMtu(int value) {
       udpMtu = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#termLength}. */
     public Builder termLength(int value) {
       termLength = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#ringBytes}. */
     public Builder ringBytes(int value) {
       ringBytes = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#expectedLinks}. */
     public Builder expectedLinks(int value) {
       expectedLinks = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#maxPayloadBytes}. */
     public Builder maxPayloadBytes(long value) {
       maxPayloadBytes = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#maxMetaBytes}. */
     public Builder maxMetaBytes(int value) {
       maxMetaBytes = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#queueFrames}. */
     public Builder queueFrames(int value) {
       queueFrames = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#connectTimeout}. */
     public Builder connectTimeout(Duration value) {
       connectTimeout = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#clientTimeout}. */
     public Builder clientTimeout(Duration value) {
       clientTimeout = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#driverTimeout}. */
     public Builder driverTimeout(Duration value) {
       driverTimeout = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#leaseTimeout}. */
     public Builder leaseTimeout(Duration value) {
       leaseTimeout = value;
       return this;
     }
 
-    /** See {@link ChannelConfig#idle}. */
     public Builder idle(Idle value) {
       idle = value;
       return this;

@@ -5,7 +5,6 @@ import org.agrona.MutableDirectBuffer;
 
 /** Hooks for this package's tests, to lose packets and corrupt fragments. */
 interface ChannelHooks {
-  /** No hooks. */
   ChannelHooks NONE = new ChannelHooks() {};
 
   /** Called before the embedded driver starts. */

@@ -37,12 +37,10 @@ public record ChannelStats(
     refused = Map.copyOf(refused);
   }
 
-  /** Frames refused for {@code reason}. */
   public long refused(DropReason reason) {
     return refused.getOrDefault(reason, 0L);
   }
 
-  /** Frames not sent because of {@code outcome}. */
   public long unsent(SendOutcome outcome) {
     return unsent.getOrDefault(outcome, 0L);
   }

@@ -113,7 +113,6 @@ final class CongestionWindow implements CongestionControl {
     return isNear() ? 0 : (long) (window * 1e9 / idleRoundTrip());
   }
 
-  /** Whether bytes have come since that time. */
   boolean hasReceivedSince(long time) {
     return bytesOfRound > 0 && roundStart - time > 0;
   }

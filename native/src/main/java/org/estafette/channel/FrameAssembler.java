@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FrameAssembler implements ControlledFragmentHandler {
   private enum State {
-    /** Between frames. */
     IDLE,
-    /** Inside a frame. */
     ASSEMBLING,
     /** Inside a frame that was refused. */
     SKIPPING

@@ -29,7 +29,6 @@ final class FrameDigest {
     crc.update(bytes);
   }
 
-  /** The checksum of the frame so far. */
   int value() {
     return (int) crc.getValue();
   }

@@ -14,7 +14,6 @@ import java.util.TreeMap;
  * way as a request and its packets, so these are lost once a later probe has been answered.
  */
 final class Gaps {
-  /** Gets what {@link #ask} finds. */
   interface Requests {
     /** The sender is to repeat these bytes, which lie in one term. */
     void repeat(long position, int bytes);
@@ -39,7 +38,6 @@ final class Gaps {
     this.mtu = mtu;
   }
 
-  /** The bytes of all gaps. */
   long missing() {
     return missing;
   }

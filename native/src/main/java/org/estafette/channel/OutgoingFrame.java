@@ -21,7 +21,6 @@ final class OutgoingFrame {
 
   boolean started;
 
-  /** Whether the last fragment has been written. */
   boolean ended;
 
   /** The peer's count of unfinished frames, which includes this one. */

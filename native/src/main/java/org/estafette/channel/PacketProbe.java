@@ -57,7 +57,6 @@ public final class PacketProbe {
     return new PacketProbe(to, run, patience);
   }
 
-  /** Whether any packet arrives. */
   public boolean reaches() {
     return largest(SMALLEST) > 0;
   }

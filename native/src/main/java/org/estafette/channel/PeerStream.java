@@ -22,7 +22,6 @@ final class PeerStream {
    */
   private static final int SLICE = 4;
 
-  /** Aeron channel URI and stream id of a peer. */
   record Route(String channel, int stream, boolean sharedMemory) {}
 
   private final Endpoint to;

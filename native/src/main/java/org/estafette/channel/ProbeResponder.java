@@ -48,7 +48,6 @@ public final class ProbeResponder implements AutoCloseable {
     return responder;
   }
 
-  /** The port that is bound. */
   public int port() {
     return socket.socket().getLocalPort();
   }

@@ -44,12 +44,10 @@ final class RingFile implements AutoCloseable {
     this.memory = memory;
   }
 
-  /** The path of a stream's ring. */
   static Path path(Path directory, int stream, int session) {
     return directory.resolve("ring-" + stream + "-" + Integer.toHexString(session));
   }
 
-  /** File size for a capacity. */
   static long bytes(long capacity) {
     return capacity == 0 ? 0 : DATA_AT + capacity;
   }
@@ -77,7 +75,6 @@ final class RingFile implements AutoCloseable {
     }
   }
 
-  /** Opens and validates a file that was created by {@link #create}. */
   static RingFile open(Path path) throws IOException {
     try (FileChannel file =
         FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -134,7 +131,6 @@ final class RingFile implements AutoCloseable {
     return memory.byteSize() - DATA_AT;
   }
 
-  /** Address of the data. */
   long address() {
     return memory.address() + DATA_AT;
   }

@@ -37,7 +37,6 @@ final class RingReader implements AutoCloseable {
     return right && inside ? ring.address() + start : 0;
   }
 
-  /** The length in the pointer at {@code at}. */
   static int length(DirectBuffer buffer, int at) {
     return buffer.getInt(at + FrameFormat.RING_LENGTH_AT, FrameFormat.ORDER);
   }
@@ -47,7 +46,6 @@ final class RingReader implements AutoCloseable {
     return file != null;
   }
 
-  /** Reports that the stream was consumed up to this position. */
   void consumed(long streamPosition) {
     RingFile ring = file;
     if (ring != null) {

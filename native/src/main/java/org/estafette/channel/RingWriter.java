@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * that points to it. Used only by the channel's thread.
  */
 final class RingWriter implements AutoCloseable {
-  /** Maximum number of chunks in flight. */
   private static final int MAX_CHUNKS = 64;
 
   private final Path path;
@@ -75,7 +74,6 @@ final class RingWriter implements AutoCloseable {
     return written;
   }
 
-  /** Address of the next chunk. */
   long address() {
     return file.address() + written % file.capacity();
   }

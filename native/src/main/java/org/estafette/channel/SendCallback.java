@@ -6,7 +6,6 @@ package org.estafette.channel;
  */
 @FunctionalInterface
 public interface SendCallback {
-  /** Ignores the outcome. */
   SendCallback IGNORE = (outcome, detail) -> {};
 
   /**

@@ -9,9 +9,7 @@ public enum SendOutcome {
   SENT("the frame was written to the stream"),
   /** The peer is too slow; the frame was not queued. */
   QUEUE_FULL("the queue for this peer is full"),
-  /** The peer did not connect within the timeout. */
   NOT_CONNECTED("the peer did not connect in time"),
-  /** The connection ended before the frame was sent completely. */
   PEER_LOST("the connection ended while the frame was being sent"),
   /**
    * The stream could not be opened: no space in shared memory, an address that does not resolve.
@@ -19,7 +17,6 @@ public enum SendOutcome {
   NO_STREAM("the stream to the peer could not be opened"),
   /** The caller called {@link TensorChannel#forget}. */
   FORGOTTEN("the peer was dropped while the frame was queued"),
-  /** The channel is closed or closing. */
   CHANNEL_CLOSED("the channel is closed"),
   /** The media driver is gone; open a new channel. */
   CHANNEL_LOST("the media driver is gone");
@@ -30,7 +27,6 @@ public enum SendOutcome {
     this.sentence = sentence;
   }
 
-  /** A description for logs. */
   public String sentence() {
     return sentence;
   }

@@ -41,7 +41,6 @@ public final class SharedDriver implements AutoCloseable {
     return new SharedDriver(config.driver(ChannelConfig.Driver.OWN_THREAD).build());
   }
 
-  /** The directory to open channels in. */
   public Path directory() {
     return config.directory();
   }
@@ -72,7 +71,6 @@ public final class SharedDriver implements AutoCloseable {
     }
   }
 
-  /** Closes the driver and starts a new one in the same directory. */
   public synchronized void restart() {
     driver.close();
     driver = launch(config);

@@ -39,7 +39,6 @@ public record ShmCheck(Path place, long freeBytes, long neededBytes) {
     }
   }
 
-  /** Bytes needed by {@code links} streams of {@code termLength} and their driver. */
   public static long needed(int links, int termLength) {
     return DRIVER_BYTES + links * (ChannelConfig.streamBytes(termLength) + LOG_METADATA_BYTES);
   }
@@ -49,7 +48,6 @@ public record ShmCheck(Path place, long freeBytes, long neededBytes) {
     return Platform.current().sharedMemory().folder();
   }
 
-  /** Whether there is enough space. */
   public boolean enough() {
     return freeBytes >= neededBytes;
   }

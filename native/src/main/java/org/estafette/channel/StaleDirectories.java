@@ -111,7 +111,6 @@ public final class StaleDirectories {
     return deleted;
   }
 
-  /** Total size of the files in a directory. */
   public static long bytes(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(Files::isRegularFile).mapToLong(f -> f.toFile().length()).sum();

@@ -56,7 +56,6 @@ public final class TensorChannel implements AutoCloseable {
     return channel;
   }
 
-  /** The address of this channel. */
   public Endpoint endpoint() {
     return endpoint;
   }

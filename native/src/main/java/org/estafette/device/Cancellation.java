@@ -27,7 +27,6 @@ public final class Cancellation {
     return ScopedValue.where(CANCELLED, cancelled).call(work::get);
   }
 
-  /** As {@link #call}, for work without a result. */
   public static void run(BooleanSupplier cancelled, Runnable work) {
     ScopedValue.where(CANCELLED, cancelled).run(work);
   }

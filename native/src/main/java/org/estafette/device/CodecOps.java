@@ -17,7 +17,6 @@ public interface CodecOps {
   /** Elements that {@link #quantize} sends or holds back together. */
   int BLOCK = BinQuantizer.BLOCK;
 
-  /** The CPU's kernels. */
   static CodecOps host() {
     return CpuCodecOps.INSTANCE;
   }

@@ -6,7 +6,6 @@ import java.util.Locale;
  * The precision in which a device computes. Parameters, gradients and moments are always float32.
  */
 public enum ComputePrecision {
-  /** Everything in float32. */
   FLOAT32,
 
   /**

@@ -41,7 +41,6 @@ final class CpuAttention {
     this.kernels = kernels;
   }
 
-  /** Elements saved for the gradient. */
   static long kept(AttentionShape s) {
     return s.tokens() > KEPT_TOKENS ? 0 : (long) s.sequences() * s.heads() * keptOfHead(s);
   }
@@ -66,7 +65,6 @@ final class CpuAttention {
     return copies * s.tokens() * 2 * s.keyWidth();
   }
 
-  /** Elements of working space for these examples. */
   static long scratch(PackedExamples examples) {
     AttentionShape s = examples.shape(0);
     return (parts(examples.count(), examples.longest(), s) - 1L)

@@ -20,7 +20,6 @@ final class CpuProducts {
     return gemm.description();
   }
 
-  /** See {@link Device#multiplyBlocks}. */
   void multiply(
       boolean transA,
       boolean transB,

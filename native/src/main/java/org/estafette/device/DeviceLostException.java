@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 public final class DeviceLostException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /**
-   * @param cause the device's error
-   */
   public DeviceLostException(Throwable cause) {
     super(cause.getMessage() + "; this process can no longer use any GPU: restart it", cause);
   }

@@ -20,7 +20,6 @@ public final class Devices {
 
   private Devices() {}
 
-  /** As {@link #open(String, ComputePrecision)}, in float32. */
   public static Device open(String name) {
     return open(name, ComputePrecision.FLOAT32);
   }

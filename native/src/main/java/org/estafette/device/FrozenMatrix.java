@@ -8,10 +8,8 @@ public interface FrozenMatrix extends AutoCloseable {
   /** The most that a CPU reads of a {@linkplain Device#stream streamed} matrix at a time. */
   long STREAMED_BYTES = 16L << 20;
 
-  /** The rows of W. */
   int rows();
 
-  /** The columns of W. */
   int columns();
 
   /**

@@ -22,7 +22,6 @@ public final class PackedExamples {
     this.unused = new int[capacity];
   }
 
-  /** Removes all examples. */
   public void clear() {
     count = 0;
     rows = 0;
@@ -73,7 +72,6 @@ public final class PackedExamples {
     return rows;
   }
 
-  /** Tokens of the longest example. */
   int longest() {
     return longest;
   }

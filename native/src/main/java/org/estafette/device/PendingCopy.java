@@ -2,10 +2,8 @@ package org.estafette.device;
 
 /** An asynchronous copy from or to a device. */
 public interface PendingCopy extends AutoCloseable {
-  /** A copy that is already complete. */
   PendingCopy DONE = () -> {};
 
-  /** Waits until the copy is complete. */
   void await();
 
   /** Whether the copy is complete. Must be called by the thread that uses the device. */

@@ -17,7 +17,6 @@ public interface AttentionKernels {
     return LayerKernelsProvider.BEST_ATTENTION;
   }
 
-  /** The scalar reference implementation. */
   static AttentionKernels scalar() {
     return LayerKernelsProvider.SCALAR_ATTENTION;
   }

@@ -38,7 +38,6 @@ final class BatchProduct implements ComputeThreads.Work {
   private long c;
   private int ldc;
 
-  /** Whether it is the faster way. */
   static boolean suits(TileGemm gemm, int m, int n, int k) {
     return !gemm.rounds() && m <= MAX_ROWS && Math.min(n, k) >= 4 * m && (long) n * k > SMALL;
   }

@@ -54,9 +54,6 @@ public final class BinQuantizer implements Quantizer {
     };
   }
 
-  /**
-   * @param vectorized whether to use the Vector API
-   */
   BinQuantizer(int bits, boolean vectorized) {
     this.bits = bits;
     this.vectorized = vectorized;

@@ -63,9 +63,6 @@ public final class BlockQuantizer implements Quantizer {
     };
   }
 
-  /**
-   * @param vectorized whether to use the Vector API
-   */
   BlockQuantizer(int bits, boolean vectorized) {
     this.vectorized = vectorized;
     this.bits = bits;
@@ -74,7 +71,6 @@ public final class BlockQuantizer implements Quantizer {
     this.limit = 254 << 23 | maxMantissa;
   }
 
-  /** Bits of a level. */
   public int bits() {
     return bits;
   }
@@ -144,7 +140,6 @@ public final class BlockQuantizer implements Quantizer {
     return Float.intBitsToFloat(exponent + 127 << 23);
   }
 
-  /** Bytes of a packed vector of {@code length} elements. */
   public long packedBytes(long length) {
     long rest = length % BLOCK;
     return length / BLOCK * packedBlock(BLOCK) + (rest == 0 ? 0 : packedBlock((int) rest));

@@ -37,7 +37,6 @@ final class BlockQuantizerVector {
 
   private BlockQuantizerVector() {}
 
-  /** Whether these loops support the CPU's vector width. */
   static boolean supported() {
     return WIDTH == 4 || WIDTH == 8 || WIDTH == 16;
   }

@@ -140,7 +140,7 @@ public final class ComputeThreads {
     private boolean sharing;
     private @Nullable Runner runner;
 
-    /** 0 for the default. */
+    /** The thread's limit; 0 for the default. */
     private int limit;
 
     int threads() {

@@ -13,7 +13,6 @@ public interface DecoderKernels {
     return LayerKernelsProvider.BEST_DECODER;
   }
 
-  /** The scalar reference implementation. */
   static DecoderKernels scalar() {
     return LayerKernelsProvider.SCALAR_DECODER;
   }

@@ -170,7 +170,6 @@ final class GemmJava implements Gemm {
     Lanes.addScaled(c31, alpha, c + 12L * ldc + Lanes.BYTES);
   }
 
-  /** A thread's packing buffers. */
   private static final class Panels {
     private final Arena arena = Arena.ofAuto();
     final long a = allocate(MC * KC);

@@ -18,7 +18,7 @@ final class GemmOneDnn implements Gemm {
   /** Products with at most this inner dimension stay on the stack and save two system calls. */
   private static final int SIGNAL_SAFE = 64;
 
-  /** In elements. */
+  /** Rows whose stride is a multiple of this many elements displace each other in the cache. */
   private static final int CONFLICTING = 256;
 
   /** A copy pays only if the product reads each of its elements so often. */

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param reason one sentence: its description, or why it is not available and what to do
  */
 public record GemmProvider(String name, @Nullable Gemm gemm, String reason) {
-  /** Whether this provider is available. */
   public boolean available() {
     return gemm != null;
   }

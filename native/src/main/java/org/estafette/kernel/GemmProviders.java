@@ -14,7 +14,6 @@ import org.estafette.platform.Platform;
  * there; their speeds have not been compared.
  */
 public final class GemmProviders {
-  /** System property with the name of the provider to use. */
   public static final String PROPERTY = "estafette.gemm";
 
   private GemmProviders() {}

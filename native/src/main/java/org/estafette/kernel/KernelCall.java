@@ -62,17 +62,15 @@ public final class KernelCall {
   /** Null unless this call is running. */
   private @Nullable Kernel<Object> kernel;
 
-  /** For calls from within a piece of this one. */
+  /** The call that is reused when a piece of this one calls a kernel. */
   private @Nullable KernelCall inner;
 
   private KernelCall() {}
 
-  /** Begins a call on the elements of vectors. */
   public static KernelCall overElements(long count) {
     return over(count, 1, GRAIN);
   }
 
-  /** Begins a call on the rows of matrices. */
   public static KernelCall overRows(long rows, int width) {
     return over(rows, width, grain(width));
   }
@@ -123,12 +121,10 @@ public final class KernelCall {
     return operand(value, 0, 0);
   }
 
-  /** Adds a flag. */
   public KernelCall with(boolean value) {
     return with(value ? 1 : 0);
   }
 
-  /** Adds a float. */
   public KernelCall withFloat(float value) {
     return with(Float.floatToRawIntBits(value));
   }
@@ -146,7 +142,6 @@ public final class KernelCall {
     return this;
   }
 
-  /** Does all pieces. */
   public <T> void run(T target, Kernel<T> kernel) {
     sums(total, 0, target, kernel);
   }

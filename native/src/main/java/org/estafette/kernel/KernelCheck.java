@@ -26,7 +26,6 @@ public final class KernelCheck {
   /** Calls of each kernel. */
   public static final int ROUNDS = 100;
 
-  /** How a part of the check has ended. */
   public enum Verdict {
     OK,
     /** It is not available here, and something else does its work. */
@@ -34,7 +33,6 @@ public final class KernelCheck {
     BAD
   }
 
-  /** The result for a group of kernels, or for a library. */
   public record Finding(Verdict verdict, String what, String found) {}
 
   /** The service that checks the kernels of an extension. */

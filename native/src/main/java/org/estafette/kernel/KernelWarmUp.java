@@ -37,12 +37,10 @@ public final class KernelWarmUp implements AutoCloseable {
     }
   }
 
-  /** Starts it for training steps. */
   public static KernelWarmUp ofTraining() {
     return new KernelWarmUp(KernelWarmUp::step);
   }
 
-  /** Starts it for generating from weights in that format. */
   public static KernelWarmUp ofGeneration(WeightFormat format) {
     return new KernelWarmUp((x, y, out) -> token(format, x, y, out));
   }
@@ -116,7 +114,6 @@ public final class KernelWarmUp implements AutoCloseable {
     }
   }
 
-  /** Stops it, if it has not ended yet. */
   @Override
   public void close() {
     closed = true;

@@ -30,12 +30,11 @@ import org.slf4j.LoggerFactory;
  * cache cannot be written, as in containers, a process extracts them into a temporary folder.
  */
 final class NativeLibraries {
-  /** System property with another cache folder. */
   static final String CACHE_PROPERTY = UserCache.PROGRAMS_PROPERTY;
 
   private static final String TEMPORARY = "estafette-libraries-";
 
-  /** By then a process has loaded what it extracted. */
+  /** A process has loaded an extracted library within this time. */
   private static final Duration LOADED = Duration.ofHours(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
@@ -55,7 +54,6 @@ final class NativeLibraries {
     return resources;
   }
 
-  /** The name of a resource's file once it is extracted. */
   static String fileName(String resource) {
     return resource.substring(resource.lastIndexOf('/') + 1);
   }

@@ -47,7 +47,6 @@ final class OneDnn {
     loaded = true;
   }
 
-  /** A function of the loaded library. */
   static MethodHandle function(String name, FunctionDescriptor descriptor) {
     return Linker.nativeLinker().downcallHandle(Library.SYMBOLS.findOrThrow(name), descriptor);
   }

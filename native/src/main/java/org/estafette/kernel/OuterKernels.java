@@ -18,17 +18,14 @@ public interface OuterKernels {
   /** Number of partial sums in a reduction. */
   int LANES = 32;
 
-  /** The fastest implementation available in this JVM. */
   static OuterKernels best() {
     return OuterKernelsProvider.BEST;
   }
 
-  /** The scalar reference implementation. */
   static OuterKernels scalar() {
     return OuterKernelsProvider.SCALAR;
   }
 
-  /** Name, for logs and benchmarks. */
   String name();
 
   /** x ← value. */

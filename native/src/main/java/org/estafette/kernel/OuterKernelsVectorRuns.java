@@ -15,7 +15,6 @@ import jdk.incubator.vector.FloatVector;
  * single steps.
  */
 final class OuterKernelsVectorRuns {
-  /** Number of steps in a run. */
   static final int RUN = 4;
 
   private OuterKernelsVectorRuns() {}

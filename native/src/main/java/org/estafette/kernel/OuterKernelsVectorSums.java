@@ -17,7 +17,6 @@ final class OuterKernelsVectorSums {
   private static final ByteOrder ORDER = ByteOrder.nativeOrder();
   private static final OuterKernelsScalar REFERENCE = new OuterKernelsScalar();
 
-  /** Per-thread buffer for the partial sums. */
   private static final ThreadLocal<double[]> SUMS =
       ThreadLocal.withInitial(() -> new double[OuterKernels.LANES]);
 

@@ -7,7 +7,6 @@ package org.estafette.kernel;
 public final class ParallelDecoderKernels implements DecoderKernels {
   private final DecoderKernels kernels;
 
-  /** Shares the work of these kernels. */
   public ParallelDecoderKernels(DecoderKernels kernels) {
     this.kernels = kernels;
   }

@@ -5,7 +5,6 @@ package org.estafette.kernel;
  * reduction adds the results of its pieces in order.
  */
 public final class ParallelOuterKernels implements OuterKernels {
-  /** The only instance. */
   public static final ParallelOuterKernels INSTANCE = new ParallelOuterKernels();
 
   /** Elements per block in {@link #gram}: blocks of 16 vectors fit in the L2 cache. */
@@ -207,7 +206,6 @@ public final class ParallelOuterKernels implements OuterKernels {
     }
   }
 
-  /** See {@link CoordinateSort#trimmedMean}. */
   public void trimmedMean(long into, long[] xs, int count, int trim, long length) {
     KernelCall.overElements(length)
         .with(count)

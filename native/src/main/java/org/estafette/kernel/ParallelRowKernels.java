@@ -12,7 +12,6 @@ public final class ParallelRowKernels implements RowKernels {
 
   private final RowKernels kernels;
 
-  /** Shares the work of these kernels. */
   public ParallelRowKernels(RowKernels kernels) {
     this.kernels = kernels;
   }

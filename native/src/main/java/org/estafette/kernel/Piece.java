@@ -19,7 +19,7 @@ public final class Piece {
   /** Null unless this piece is being done. */
   private @Nullable KernelCall call;
 
-  /** For the pieces of calls from within this one. */
+  /** The piece that is reused when this one calls a kernel. */
   private @Nullable Piece inner;
 
   private Piece() {}
@@ -62,32 +62,26 @@ public final class Piece {
     return call().width();
   }
 
-  /** The next operand, an address. */
   public long address() {
     return longValue();
   }
 
-  /** The next operand, a long. */
   public long longValue() {
     return call().value(next++, from);
   }
 
-  /** The next operand, an int. */
   public int integer() {
     return (int) longValue();
   }
 
-  /** The next operand, a flag. */
   public boolean flag() {
     return longValue() != 0;
   }
 
-  /** The next operand, a float. */
   public float floatValue() {
     return Float.intBitsToFloat(integer());
   }
 
-  /** The next operand, an object. */
   public <T> T object(Class<T> type) {
     return type.cast(call().object(next++));
   }

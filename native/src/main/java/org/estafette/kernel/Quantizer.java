@@ -14,7 +14,6 @@ public sealed interface Quantizer permits BinQuantizer, BlockQuantizer {
     return bits <= 2 ? BinQuantizer.of(bits) : BlockQuantizer.of(bits);
   }
 
-  /** Bytes of an encoded vector of {@code length} elements. */
   long bytes(long length);
 
   /**

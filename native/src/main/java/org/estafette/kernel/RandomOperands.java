@@ -63,7 +63,6 @@ public final class RandomOperands implements AutoCloseable {
     return arena.allocate(4L * n, 64).address();
   }
 
-  /** Notes what a kernel has returned. */
   void result(double value) {
     allocate(4, true).set(JAVA_FLOAT, 0, (float) value);
   }

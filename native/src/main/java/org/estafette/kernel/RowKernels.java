@@ -10,12 +10,10 @@ package org.estafette.kernel;
  * allocate memory.
  */
 public interface RowKernels {
-  /** The fastest implementation available in this JVM. */
   static RowKernels best() {
     return LayerKernelsProvider.BEST_ROW;
   }
 
-  /** The scalar reference implementation. */
   static RowKernels scalar() {
     return LayerKernelsProvider.SCALAR_ROW;
   }
@@ -25,7 +23,6 @@ public interface RowKernels {
     return LayerKernelsProvider.REASON;
   }
 
-  /** Name, for logs and benchmarks. */
   String name();
 
   /**

@@ -6,10 +6,10 @@ package org.estafette.kernel;
  * thread.
  */
 final class RowProduct implements ComputeThreads.Work {
-  /** With more rows, converting the matrix pays. */
+  /** With more rows than this, it is faster to convert the matrix first. */
   private static final int MAX_ROWS = 4;
 
-  /** The same if rows are taken in pairs. */
+  /** The limit on rows if they are taken in pairs. */
   private static final int MAX_PAIRED_ROWS = 6;
 
   /** Weights in a thread's piece: few enough to stay in the cache for all rows. */

@@ -5,7 +5,6 @@ package org.estafette.kernel;
  * its own; sums and results are float32. Thread-safe.
  */
 public interface TileGemm {
-  /** Products in float32. */
   static TileGemm of(Gemm gemm) {
     return new GemmFloat32(gemm);
   }
@@ -19,7 +18,6 @@ public interface TileGemm {
   /** The same library in float32. */
   TileGemm exact();
 
-  /** The size of an operand's element. */
   int elementBytes();
 
   /** Whether elements in that format are in the form of an operand already. */

@@ -83,9 +83,6 @@ public final class TopK {
     this(chunk, most, levels, BlockQuantizer.VECTORIZED);
   }
 
-  /**
-   * @param vectorized whether to use the Vector API
-   */
   TopK(int chunk, int most, Levels levels, boolean vectorized) {
     if (most < 1 || most > chunk || chunk > CHUNK) {
       throw new IllegalArgumentException(

@@ -8,10 +8,8 @@ public enum WeightFormat {
   BFLOAT16(1, 2),
   FLOAT16(1, 2),
 
-  /** See {@link WeightQuantizer#Q8_0}. */
   Q8_0(WeightQuantizer.BLOCK, 34),
 
-  /** See {@link WeightQuantizer#Q4_0}. */
   Q4_0(WeightQuantizer.BLOCK, 18);
 
   private final int block;

@@ -15,7 +15,6 @@ public final class WeightKernels {
 
   private WeightKernels() {}
 
-  /** Writes n weights as float32. */
   public static void widen(WeightFormat format, long from, long to, int n) {
     int done = whole(n);
     if (format == WeightFormat.FLOAT32) {

@@ -180,7 +180,7 @@ public final class Blocks {
     return Map.of("block", SIZE, "every", fragments, "tensors", tensors);
   }
 
-  /** The elements of the vector that it is of. */
+  /** The length of the whole vector. */
   public long length() {
     return length;
   }

@@ -19,7 +19,6 @@ public final class Coverage {
   /** Every element, however long the vector is. */
   public static final Coverage ALL = new Coverage(new long[] {0, Long.MAX_VALUE});
 
-  /** No element. */
   public static final Coverage NONE = new Coverage(new long[0]);
 
   /** Start and end of each range. */
@@ -29,17 +28,14 @@ public final class Coverage {
     this.bounds = bounds;
   }
 
-  /** Starts with no element. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Whether this is {@link #ALL}. */
   public boolean isAll() {
     return equals(ALL);
   }
 
-  /** The number of ranges. */
   public int ranges() {
     return bounds.length / 2;
   }
@@ -68,7 +64,6 @@ public final class Coverage {
     return size;
   }
 
-  /** Whether it covers that element. */
   public boolean contains(long index) {
     int at = Arrays.binarySearch(bounds, index);
     return (at >= 0 ? at : -at - 2) % 2 == 0;
@@ -172,7 +167,6 @@ public final class Coverage {
       return this;
     }
 
-    /** The union of what was added. */
     public Coverage build() {
       ranges.sort(Comparator.comparingLong(range -> range[0]));
       long[] bounds = new long[2 * ranges.size()];

@@ -8,12 +8,9 @@ import java.util.stream.Stream;
  * derives this list and its allocations from the same plan; their sum is a run's estimate.
  */
 public record Footprint(List<Item> items) {
-  /** No memory. */
   public static final Footprint NONE = new Footprint(List.of());
 
-  /** Where memory is. */
   public enum Place {
-    /** Main memory. */
     HOST,
 
     /** The memory of the device that computes; main memory if that is the CPU. */
@@ -37,12 +34,10 @@ public record Footprint(List<Item> items) {
     items = items.stream().filter(item -> item.bytes() > 0).toList();
   }
 
-  /** A single item. */
   public static Footprint of(String holder, String purpose, Place place, long bytes) {
     return new Footprint(List.of(new Item(holder, purpose, place, bytes)));
   }
 
-  /** The items of both. */
   public Footprint plus(Footprint other) {
     return new Footprint(Stream.concat(items.stream(), other.items.stream()).toList());
   }
@@ -55,12 +50,10 @@ public record Footprint(List<Item> items) {
             .toList());
   }
 
-  /** The bytes in one place. */
   public long bytes(Place place) {
     return items.stream().filter(item -> item.place() == place).mapToLong(Item::bytes).sum();
   }
 
-  /** The bytes in all places. */
   public long bytes() {
     return items.stream().mapToLong(Item::bytes).sum();
   }

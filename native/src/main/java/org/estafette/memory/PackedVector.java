@@ -52,12 +52,10 @@ public final class PackedVector implements ReadableVector {
     return bytes <= length / 3;
   }
 
-  /** The blocks that it stores. */
   public Blocks blocks() {
     return blocks;
   }
 
-  /** The bytes that it takes. */
   public long byteSize() {
     return bytes.byteSize();
   }

@@ -32,7 +32,6 @@ public final class Pages {
     PINNED.add(vector);
   }
 
-  /** Ends {@link #pinned}. */
   public static void unpinned(Float32Vector vector) {
     PINNED.remove(vector);
   }

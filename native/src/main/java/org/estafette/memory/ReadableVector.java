@@ -2,10 +2,8 @@ package org.estafette.memory;
 
 /** The values of a vector, which may be stored in fewer bits than its precision has. */
 public interface ReadableVector {
-  /** Number of elements. */
   long length();
 
-  /** Element type. */
   Precision precision();
 
   /** Element {@code index}. Slow: not for hot paths. */

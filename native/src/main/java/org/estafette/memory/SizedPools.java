@@ -43,7 +43,6 @@ public final class SizedPools {
     return pool.length() * Float.BYTES * (pool.made() - pool.outstanding());
   }
 
-  /** Vectors in use. */
   public int leased() {
     return leased.get();
   }

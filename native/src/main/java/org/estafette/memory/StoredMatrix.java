@@ -40,7 +40,6 @@ public record StoredMatrix(MemorySegment bytes, int rows, int columns, WeightFor
     return Math.toIntExact(tensor.size() / columnsOf(tensor));
   }
 
-  /** The number of weights. */
   public long size() {
     return (long) rows * columns;
   }
@@ -66,7 +65,6 @@ public record StoredMatrix(MemorySegment bytes, int rows, int columns, WeightFor
     }
   }
 
-  /** Writes all weights to the first elements of {@code target}. */
   public void widenInto(Float32Vector target) {
     if (target.length() < size()) {
       throw new IllegalArgumentException(

@@ -185,7 +185,6 @@ public final class VectorPool {
     }
   }
 
-  /** Elements of each vector. */
   public long length() {
     return length;
   }

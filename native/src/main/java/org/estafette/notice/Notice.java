@@ -9,7 +9,6 @@ package org.estafette.notice;
 public record Notice(Label label, String text, Topic topic) {
   private static final String INDENT = "  ";
 
-  /** A notice of no particular topic. */
   public static Notice of(Label label, String text) {
     return new Notice(label, text, Topic.GENERAL);
   }
@@ -52,12 +51,10 @@ public record Notice(Label label, String text, Topic topic) {
     return line.startsWith(INDENT) ? parse(line.substring(INDENT.length())) : plain(line);
   }
 
-  /** This notice with a topic. */
   public Notice about(Topic newTopic) {
     return new Notice(label, text, newTopic);
   }
 
-  /** This notice with another text. */
   public Notice withText(String newText) {
     return new Notice(label, newText, topic);
   }

@@ -19,7 +19,6 @@ public final class Notices {
     };
   }
 
-  /** Prints each notice, indented. */
   public static Consumer<Notice> printer(PrintStream out) {
     return notice -> out.println(notice.indented());
   }

@@ -65,7 +65,6 @@ public final class ProgressPrinter {
     line.erase();
   }
 
-  /** As {@link LiveLine#pauseOthers}. */
   public Runnable pauseOthers() {
     return line.pauseOthers();
   }

@@ -64,7 +64,6 @@ public final class AnswerParser {
     return messages.isEmpty() ? "" : messages.getLast();
   }
 
-  /** The tokens at which an answer is over. */
   public Set<Integer> stops() {
     return stops;
   }
@@ -112,7 +111,6 @@ public final class AnswerParser {
     return parse(parse(prompt, expected).reasoningOpen() ? new int[0] : prompt, answer);
   }
 
-  /** Whether the chat template has a place for reasoning. */
   public boolean hasReasoningMarkup() {
     return layout.writesReasoning();
   }

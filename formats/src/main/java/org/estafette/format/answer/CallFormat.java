@@ -148,7 +148,6 @@ public final class CallFormat {
     return regex.toString();
   }
 
-  /** Whether a message begins like a call. */
   boolean begins(String message) {
     return first.matcher(message.stripLeading()).lookingAt();
   }

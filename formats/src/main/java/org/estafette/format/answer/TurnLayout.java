@@ -104,7 +104,6 @@ final class TurnLayout {
         .anyMatch(open -> open.begins(turn) || open.startsWith(turn));
   }
 
-  /** Whether the template writes reasoning. */
   boolean writesReasoning() {
     return blocks.size() > USUAL.size();
   }

@@ -186,7 +186,6 @@ final class AssistantTurns {
             + " (--chat-template)");
   }
 
-  /** The length of the beginning that two texts share. */
   static int sharedLength(String one, String other) {
     int length = 0;
     int most = Math.min(one.length(), other.length());

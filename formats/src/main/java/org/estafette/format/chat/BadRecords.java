@@ -20,11 +20,9 @@ final class BadRecords {
   /** So many places are named for a field that is empty. */
   private static final int MAX_PLACES = 5;
 
-  /** What is wrong with some records of a file. */
   private sealed interface Fault {
     String file();
 
-    /** A sentence about the records that have this fault. */
     String in(Places places);
   }
 

@@ -124,7 +124,7 @@ final class ChatEncoder {
     }
   }
 
-  /** None if the finished chat is learned as it is. */
+  /** Empty if the whole chat is learned as the template writes it. */
   private List<Passage> passages(Chat chat, Rendering whole, int context) {
     try {
       return verbatim ? List.of() : served.of(chat, whole.text(), characters(context));

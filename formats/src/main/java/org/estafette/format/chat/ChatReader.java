@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes the records of a data set, and keeps what the user should know about them. */
 public final class ChatReader {
-  /** More names than a notice shows. */
+  /** The most names that are collected, which is more than a notice shows. */
   private static final int MAX_NAMES = 32;
 
   private static final List<String> MARKS =
@@ -57,7 +57,6 @@ public final class ChatReader {
   private long markedAsBad;
   private long labelledZero;
 
-  /** What one thread has made of a record. */
   private sealed interface Outcome {}
 
   private record Failed(String reason) implements Outcome {}
@@ -152,17 +151,14 @@ public final class ChatReader {
     return templated && encoder.endOfTurn().isEmpty() && !tokenizer.end().isEmpty();
   }
 
-  /** The number of bad records so far. */
   public long badRecords() {
     return bad.count();
   }
 
-  /** Whether a record can be read, and has an answer. */
   public boolean isAnswered(RawRecord record) {
     return read(record) instanceof Read read && examples(record, read).getFirst().answered();
   }
 
-  /** Whether a record can be read. */
   public boolean isReadable(RawRecord record) {
     Outcome outcome = read(record);
     return !(outcome instanceof Failed || outcome instanceof Empty);
@@ -383,7 +379,6 @@ public final class ChatReader {
     return turn.learned() && turn.text().isBlank() && !turn.fields().containsKey("tool_calls");
   }
 
-  /** Whether the records are preferences. */
   public boolean isPaired() {
     return shapes.contains(ChatShape.PREFERENCE);
   }

@@ -161,7 +161,6 @@ final class ChatRenderer {
     return copy;
   }
 
-  /** Whether a word occurs in the template. */
   boolean names(String word) {
     return tokenizer.source().contains(word);
   }

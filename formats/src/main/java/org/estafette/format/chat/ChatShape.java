@@ -25,7 +25,7 @@ enum ChatShape {
   /** Where the prompt of a preference may be, in this order. */
   private static final List<String> PROMPTS = List.of("prompt", "instruction", "conversations");
 
-  /** Less usual ones. */
+  /** Less usual fields for the prompt of a preference. */
   private static final List<String> FURTHER_PROMPTS =
       List.of("messages", "question", "query", "problem", "input");
 

@@ -52,7 +52,7 @@ public final class ChatTally {
     return records;
   }
 
-  /** The records of the files that they come from. */
+  /** The number of records in the files that the examples come from. */
   public int sources() {
     return sources;
   }
@@ -71,7 +71,7 @@ public final class ChatTally {
     return tokens;
   }
 
-  /** Those of them that count in the loss. */
+  /** The kept tokens that count in the loss. */
   public long counted() {
     return counted;
   }

@@ -17,10 +17,9 @@ import org.estafette.algorithm.data.Example;
  */
 public record EncodedRecord(
     String place, List<Example> sides, boolean answered, long record, int alike, long prompt) {
-  /** What becomes of a record. */
   public enum Fate {
     WHOLE,
-    /** It loses its end. */
+    /** The record is cut to the context length. */
     CUT,
     /** It is left out, because nothing that counts is within the context. */
     TOO_LONG,

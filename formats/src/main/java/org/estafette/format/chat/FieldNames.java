@@ -68,7 +68,7 @@ public final class FieldNames {
       Stream.concat(Stream.of("question", "query", "problem", "context"), Marks.NAMES.stream())
           .toList();
 
-  /** Those of a message. */
+  /** The fields of a message, by their usual names. */
   private static final List<String> OF_MESSAGE = List.of("role", "content");
 
   private static final List<String> QUESTIONS =
@@ -113,12 +113,10 @@ public final class FieldNames {
     }
   }
 
-  /** Whether the user has named any field. */
   public boolean isGiven() {
     return !given.isEmpty();
   }
 
-  /** See {@link Reading#VERBATIM_CHATS}. */
   public boolean verbatim() {
     return reading.contains(Reading.VERBATIM_CHATS);
   }
@@ -138,7 +136,6 @@ public final class FieldNames {
     return new FieldNames("", reading, problems);
   }
 
-  /** The option with one more pair. */
   String optionWith(String usual, String name) {
     return given.entrySet().stream().map(pair -> pair + ",").collect(Collectors.joining())
         + usual
@@ -151,7 +148,6 @@ public final class FieldNames {
     return CONTEXTS.contains(name.toLowerCase(Locale.ROOT)) || name.equalsIgnoreCase("input");
   }
 
-  /** The field of the record in which a path begins. */
   static String outermost(String path) {
     return path.split("\\.", 2)[0];
   }

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** Looks through records for the fields that the user has named. */
 public final class FieldSearch {
-  /** More names than a message shows. */
+  /** The most names that are collected, which is more than a message shows. */
   private static final int MAX_NAMES = 32;
 
   private final Set<String> unseen = new LinkedHashSet<>();

@@ -32,7 +32,6 @@ public final class JsonValues {
 
   private JsonValues() {}
 
-  /** Reads the value that begins at a parser's current token. */
   public static @Nullable Object read(JsonParser json) throws IOException {
     return json.currentToken() == JsonToken.VALUE_STRING
         ? json.getText()
@@ -94,7 +93,6 @@ public final class JsonValues {
     };
   }
 
-  /** A value in a message to the user. */
   static String described(@Nullable Object value) {
     return switch (value) {
       case null -> "missing";

@@ -26,7 +26,7 @@ final class Marks {
           "loss_mask",
           "step_loss_mask");
 
-  /** Torchtune's, which says the opposite. */
+  /** Torchtune's mark, which is true for a message that is not learned. */
   static final String MASKED = "masked";
 
   private Marks() {}
@@ -77,7 +77,6 @@ final class Marks {
     }
   }
 
-  /** Whether a typed part is learned. */
   static boolean isLearned(Map<?, ?> part) {
     Map<String, Object> fields = new HashMap<>();
     part.forEach((key, value) -> fields.put(String.valueOf(key), value));

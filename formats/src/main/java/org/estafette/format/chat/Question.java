@@ -96,7 +96,6 @@ public record Question(
     return (Question) Objects.requireNonNull(problem.origin());
   }
 
-  /** The same question with only this answer. */
   public Question expecting(int[] other) {
     return new Question(place, prompt, other, asked, calls, tools, List.of(), "", columns);
   }

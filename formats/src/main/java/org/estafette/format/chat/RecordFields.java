@@ -172,7 +172,6 @@ final class RecordFields {
     return value == null ? "" : value.toString();
   }
 
-  /** A field's name in messages. */
   String label(String usual) {
     String name = has(usual) ? name(usual) : names.of(usual);
     return VisibleText.quoted(Objects.requireNonNullElse(name, usual));

@@ -20,7 +20,6 @@ final class ServedAnswers {
   /** Characters in which two prompts must end alike to have the same header. */
   private static final int HEADER_END = 3;
 
-  /** The place of a turn in a text. */
   record Answer(Turn turn, Span span) {}
 
   /** The text of one example, with the answers in it that are learned. */

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * Reading#WHOLE_DOCUMENTS} is a service.
  */
 public interface CorpusLoader {
-  /** The loader of a request's run. */
   static CorpusLoader of(DatasetRequest request) {
     return Reading.WHOLE_DOCUMENTS.isIn(request)
         ? ServiceLoader.load(CorpusLoader.class, CorpusLoader.class.getClassLoader())
@@ -43,7 +42,6 @@ public interface CorpusLoader {
   Dataset readTokens(DatasetRequest request, Path path, TokenSplits files, @Nullable Path heldOut)
       throws IOException;
 
-  /** Partitions tokens that are divided already. */
   Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus);
 
   /** Reads paths that have neither token files nor chats. */

@@ -48,7 +48,6 @@ public final class SampleFile {
 
   private SampleFile() {}
 
-  /** Whether the data of a request is such a file. */
   public static boolean isNamedBy(DatasetRequest request) {
     String path = request.text("path", "").replace('\\', '/');
     return path.endsWith("/" + NAME) && TextRequest.paths(path).size() == 1;
@@ -81,7 +80,6 @@ public final class SampleFile {
     }
   }
 
-  /** Opens the file that a request {@linkplain #isNamedBy names}. */
   static Dataset read(DatasetRequest request) throws IOException {
     return read(
         request,

@@ -67,7 +67,7 @@ final class SampleInput {
     return take(Long.BYTES).asByteBuffer().getLong();
   }
 
-  /** They stay in the file. */
+  /** The tokens are not copied: they stay in the file. */
   TokenArray readTokens(int vocabulary) {
     int width = TokenArray.width(vocabulary);
     TokenArray tokens = new TokenArray(List.of(take(readLong() * width)), width);

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the values of a {@link SampleFile}, which {@link SampleInput} reads. */
 final class SampleOutput extends DataOutputStream {
-  /** The tokens that are copied at once. */
   static final int CHUNK = 1 << 16;
 
   SampleOutput(OutputStream out) {

@@ -180,7 +180,6 @@ public final class TextProvider implements FileProvider {
     return CorpusLoader.of(request).tokens(request, path, excluded, use).all();
   }
 
-  /** See {@link SkippedData}. */
   static void checkSkipped(
       DatasetRequest request, List<Path> paths, @Nullable Path heldOut, Consumer<Notice> notices)
       throws UnreadableDataException {
@@ -245,7 +244,6 @@ public final class TextProvider implements FileProvider {
     return files(request, folder, false);
   }
 
-  /** See {@link DataFiles#unread}. */
   static List<String> unread(DatasetRequest request, Path folder, boolean validation)
       throws IOException {
     Path heldOut = validationLocation(request);
@@ -255,7 +253,6 @@ public final class TextProvider implements FileProvider {
         : List.of();
   }
 
-  /** See {@link DataFiles#hasHeldOutFiles}. */
   static boolean hasHeldOutFiles(DatasetRequest request) throws IOException {
     boolean all = !Reading.UNSORTED_FILES.isIn(request);
     for (String given : TextRequest.paths(request.text("path", ""))) {

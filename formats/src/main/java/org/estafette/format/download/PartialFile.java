@@ -47,7 +47,7 @@ public final class PartialFile implements AutoCloseable {
     return fetchOnce(transfer, path, target, retries);
   }
 
-  /** As {@link #fetch}, but damage is final. */
+  /** As {@link #fetch}, but a damaged file is not fetched again. */
   public static String fetchOnce(Transfer transfer, Path path, Path target, Retries retries)
       throws IOException {
     try (PartialFile partial = new PartialFile(path, transfer)) {
@@ -87,7 +87,6 @@ public final class PartialFile implements AutoCloseable {
     }
   }
 
-  /** The bytes that it has. */
   public long length() {
     return length;
   }

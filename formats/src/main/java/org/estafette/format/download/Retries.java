@@ -19,7 +19,6 @@ public final class Retries {
     Duration after(IOException failure, int failures, Duration failingFor) throws IOException;
   }
 
-  /** What may fail for a while. */
   @FunctionalInterface
   public interface Request<T> {
     T send() throws IOException;
@@ -29,7 +28,6 @@ public final class Retries {
   private int failures;
   private long failingSince;
 
-  /** Nothing has failed yet. */
   public Retries(Patience patience) {
     this.patience = patience;
   }
@@ -72,7 +70,6 @@ public final class Retries {
     return patience.after(failure, failures, Duration.ofNanos(now - failingSince));
   }
 
-  /** Throws if the thread is interrupted. */
   public static void checkInterrupt() throws InterruptedIOException {
     if (Thread.currentThread().isInterrupted()) {
       throw interrupted();

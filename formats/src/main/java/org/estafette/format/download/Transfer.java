@@ -6,10 +6,10 @@ import java.security.MessageDigest;
 
 /** One file at its source, and what the user is told while it comes. */
 public interface Transfer {
-  /** In bytes. */
+  /** The file's size in bytes. */
   long size();
 
-  /** The digest that it must have, in hexadecimal. */
+  /** The digest that the file must have, in hexadecimal. */
   String digest();
 
   /** Computes such a digest from the file's bytes. */

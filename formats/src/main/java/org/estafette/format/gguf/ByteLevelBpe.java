@@ -65,7 +65,6 @@ final class ByteLevelBpe {
     return List.of(String.join("|", alternatives));
   }
 
-  /** Whether a tokenizer.json is of this kind. */
   static boolean is(JsonNode pipeline) {
     return Steps.preTokenizers(pipeline).stream().map(Steps::type).anyMatch("ByteLevel"::equals);
   }

@@ -74,7 +74,7 @@ record ChatFormat(Map<Place, Written> texts, Optional<ToolList> tools) {
     return Optional.of(new ChatFormat(texts, tools));
   }
 
-  /** Nothing unless the template writes the chat in every mode. */
+  /** Empty unless the template writes the chat in every mode. */
   private static List<Map.Entry<Place, Written>> read(
       ChatTokenizer template, String chat, List<Mode> modes, Optional<ToolList> tools) {
     List<Map.Entry<Place, Written>> all = new ArrayList<>();

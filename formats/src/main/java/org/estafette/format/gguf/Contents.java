@@ -80,12 +80,10 @@ final class Contents {
     return architecture;
   }
 
-  /** Sets a key of the architecture. */
   void put(String key, Object value) {
     metadata.put(architecture + "." + key, value);
   }
 
-  /** Adds a tensor of the model, with a change to its rows. */
   void add(String name, TensorSpec spec, UnaryOperator<Rows> change) {
     // A convolution has one input for each output.
     List<Integer> shape =

@@ -11,15 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** How a GGUF file stores the numbers of a tensor. */
 public enum GgufType {
-  /** float32. */
   F32(0, 0, Float.MAX_VALUE, null),
-  /** float16. */
   F16(1, 1, 65_504, null),
-  /** bfloat16. */
   BF16(30, 32, 3.38e38f, null),
-  /** See {@link WeightQuantizer#Q8_0}. */
   Q8_0(8, 7, 127 * 65_504, WeightQuantizer.Q8_0),
-  /** See {@link WeightQuantizer#Q4_0}. */
   Q4_0(2, 2, 8 * 65_504, WeightQuantizer.Q4_0);
 
   private final int tensorCode;
@@ -65,7 +60,6 @@ public enum GgufType {
     return largest;
   }
 
-  /** Whether it can store rows of this length. */
   boolean fits(int columns) {
     return quantizer == null || columns % WeightQuantizer.BLOCK == 0;
   }

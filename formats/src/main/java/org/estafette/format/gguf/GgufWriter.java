@@ -34,7 +34,6 @@ final class GgufWriter {
     this.sink = sink;
   }
 
-  /** The values of a tensor. */
   @FunctionalInterface
   interface Rows {
     void read(int row, float[] into) throws IOException;
@@ -55,7 +54,6 @@ final class GgufWriter {
       };
     }
 
-    /** The same with a change to every number. */
     default Rows map(DoubleUnaryOperator change) {
       return (row, into) -> {
         read(row, into);
@@ -209,7 +207,6 @@ final class GgufWriter {
     return Math.floorMod(-position, ALIGNMENT);
   }
 
-  /** The buffer, with room for so many bytes. */
   private ByteBuffer room(int bytes) throws IOException {
     if (buffer.remaining() < bytes) {
       flush();

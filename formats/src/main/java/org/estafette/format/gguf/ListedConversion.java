@@ -109,7 +109,6 @@ final class ListedConversion {
     }
   }
 
-  /** Whether a block has a tensor. */
   boolean has(int block, String tensor) {
     return tensors.containsKey("model.layers." + block + "." + tensor);
   }

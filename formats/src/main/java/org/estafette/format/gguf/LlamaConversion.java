@@ -62,7 +62,6 @@ final class LlamaConversion {
     }
   }
 
-  /** Says what an architecture lacks. */
   static IllegalArgumentException refusal(GgufArchitecture target, String lack, String expected) {
     return new IllegalArgumentException(
         "llama.cpp's " + target.name() + " " + lack + " (expected " + expected + ")");

@@ -55,7 +55,6 @@ final class SampleChat {
    */
   record Place(Part part, Part after, boolean late, boolean last, Mode mode) {}
 
-  /** How a part is written. */
   enum Form {
     DROPPED,
     TEXT,

@@ -49,7 +49,6 @@ final class Sampling {
             setting == TOP_K ? (Object) value.intValue() : (Object) value.doubleValue()));
   }
 
-  /** The parameters of a Modelfile. */
   Map<String, String> forOllama() {
     Map<String, String> all = new LinkedHashMap<>();
     values.forEach((setting, value) -> all.put(setting.ollama(), value.toPlainString()));

@@ -42,7 +42,6 @@ record TensorNames(String block, Map<String, String> modules) {
             entry("lm_head", "output")));
   }
 
-  /** These and some more. */
   TensorNames with(Map<String, String> more) {
     Map<String, String> all = new HashMap<>(modules);
     all.putAll(more);

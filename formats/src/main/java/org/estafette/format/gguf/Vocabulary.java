@@ -10,7 +10,6 @@ import java.util.OptionalInt;
 
 /** The tokens of a BPE tokenizer as llama.cpp lists them: one for each row of the token table. */
 final class Vocabulary {
-  /** What llama.cpp does with a token. */
   enum Kind {
     NORMAL(1),
     UNKNOWN(2),
@@ -28,7 +27,6 @@ final class Vocabulary {
     }
   }
 
-  /** Two tokens that BPE joins. */
   record Merge(String left, String right) {}
 
   private final String[] texts;

@@ -43,7 +43,6 @@ final class CachedRepository {
     return folder.resolve("blobs").resolve(file.tag() + ".incomplete");
   }
 
-  /** The bytes of a blob that have arrived. */
   long partialBytes(RemoteFile file) {
     try {
       return Files.size(partial(file));

@@ -40,7 +40,6 @@ final class Certificates {
 
   private Certificates() {}
 
-  /** Makes a client trust them. */
   static OkHttpClient.Builder trustedBy(OkHttpClient.Builder client, HubSettings settings)
       throws IOException {
     Set<Certificate> given = given(settings);

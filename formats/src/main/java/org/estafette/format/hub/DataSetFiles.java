@@ -75,7 +75,6 @@ public final class DataSetFiles {
     return snapshot.name();
   }
 
-  /** Where a file is if the cache has it. */
   Path inCache(String file) {
     return snapshot.folder().resolve(file);
   }
@@ -210,7 +209,6 @@ public final class DataSetFiles {
     return folder;
   }
 
-  /** Fetches one file. */
   public Path fetch(String file) throws IOException {
     snapshot.fetchListed(List.of(file));
     return snapshot.folder().resolve(file);

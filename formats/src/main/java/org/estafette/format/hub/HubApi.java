@@ -351,7 +351,6 @@ final class HubApi implements AutoCloseable {
     return send("GET", address, "bytes=" + from + "-" + (to - 1), settings.downloadTimeout());
   }
 
-  /** Where the Hub is asked for a file. */
   URI address(HubName pinned, String file) throws IOException {
     String folder = "/" + pinned.qualified() + "/resolve/" + pinned.revision() + "/";
     return URI.create(http().endpoint() + folder + encoded(file));

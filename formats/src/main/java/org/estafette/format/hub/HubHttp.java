@@ -140,7 +140,6 @@ final class HubHttp implements AutoCloseable {
     return answer.status() + (reason.isEmpty() ? "" : " \"" + reason + "\"");
   }
 
-  /** The header Range for all bytes from one on. */
   static String rangeFrom(long first) {
     return first > 0 ? "bytes=" + first + "-" : "";
   }

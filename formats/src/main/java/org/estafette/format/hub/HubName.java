@@ -77,7 +77,6 @@ public record HubName(String repository, String revision, boolean dataSet) {
     return COMMIT.matcher(text).matches();
   }
 
-  /** The same model at another revision. */
   public HubName at(String other) {
     return new HubName(repository, other, dataSet);
   }

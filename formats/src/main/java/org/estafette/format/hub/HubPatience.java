@@ -15,7 +15,7 @@ final class HubPatience implements Retries.Patience {
   /** For a request that there is no way around. The Hub counts them in windows of five minutes. */
   static final Duration LONG = Duration.ofMinutes(10);
 
-  /** If the cache or another machine can stand in for the Hub. */
+  /** The patience if the cache or another machine can stand in for the Hub. */
   static final Duration BRIEF = Duration.ofSeconds(3);
 
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1).dividedBy(16);

@@ -51,7 +51,6 @@ final class HubSettings {
     return "";
   }
 
-  /** The same without the user's token. */
   HubSettings anonymous() {
     return new HubSettings(
         name -> name.equals("HF_HUB_DISABLE_IMPLICIT_TOKEN") ? "1" : variables.apply(name));

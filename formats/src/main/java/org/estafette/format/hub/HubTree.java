@@ -32,7 +32,6 @@ final class HubTree {
   private static final Pattern NEXT = Pattern.compile("<([^<>]*)>[^<]*\\brel=\"?next\\b");
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Sends one request. */
   @FunctionalInterface
   interface Server {
     Answer get(URI address) throws IOException;

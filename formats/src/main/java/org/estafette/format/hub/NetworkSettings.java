@@ -43,7 +43,6 @@ public final class NetworkSettings {
     return WITHOUT_PROXY;
   }
 
-  /** With these variables in place of the environment. */
   public static NetworkSettings of(Map<String, String> variables) {
     return new NetworkSettings(new HubSettings(variables::get));
   }

@@ -38,7 +38,6 @@ public final class PackageIndex {
 
   private final HubSettings settings;
 
-  /** With the variables of an environment. */
   public PackageIndex(Map<String, String> variables) {
     this.settings = new HubSettings(variables::get);
   }

@@ -40,7 +40,7 @@ final class RangePatience {
     this.notices = notices;
   }
 
-  /** For one range. */
+  /** The retries for the request of one range. */
   Retries retries() {
     int[] refusals = {0};
     Duration[] firstRefusal = {Duration.ZERO};

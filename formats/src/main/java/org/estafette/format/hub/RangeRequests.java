@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * file is, so its signed address is used until it fails. Thread-safe.
  */
 final class RangeRequests {
-  /** An address has one or two kilobytes. */
+  /** The cache of addresses is bounded, since each has one or two kilobytes. */
   private static final int KEPT_ADDRESSES = 4096;
 
   private final HubName pinned;

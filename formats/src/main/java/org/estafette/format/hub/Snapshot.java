@@ -18,7 +18,7 @@ public final class Snapshot {
   private static final Pattern FILE =
       Pattern.compile("(additional_chat_templates/)?\\w[\\w.-]{0,199}");
 
-  /** Those of a data set may be in folders. */
+  /** The names of a data set's files, which may be in folders. */
   private static final Pattern NESTED = Pattern.compile("(?!/|.:|(.*/)?\\.)[^\\\\\\p{Cc}]{1,1000}");
 
   private final HubName name;

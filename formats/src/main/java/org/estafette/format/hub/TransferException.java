@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 final class TransferException extends IOException {
   private static final long serialVersionUID = 1;
 
-  /** How far a request has got. */
   enum Reach {
     /** A proxy refuses the password, or a certificate is not trusted. Waiting does not help. */
     BARRED,
@@ -40,7 +39,6 @@ final class TransferException extends IOException {
     this(message, Reach.SERVER, Duration.ZERO, cause);
   }
 
-  /** Whether the request has got at least so far. */
   boolean reached(Reach least) {
     return reach.compareTo(least) >= 0;
   }

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code adapter_config.json} of Python's peft: which parts of a model are adapted, and how. */
 public final class AdapterConfig {
-  /** The file name. */
   public static final String NAME = "adapter_config.json";
 
   /** The prefix of all adapter tensor names in peft. */

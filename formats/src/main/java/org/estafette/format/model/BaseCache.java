@@ -121,7 +121,6 @@ final class BaseCache {
     }
   }
 
-  /** A model as its user would name it. */
   private static String nameOf(Path model) {
     Path path = model.toAbsolutePath().normalize();
     if (path.startsWith(UserCache.fetched())) {

@@ -32,7 +32,6 @@ final class BaseConversion {
   private static final int CACHE_LINE = 64;
   private static final long PROGRESS_NANOS = 5_000_000_000L;
 
-  /** Receives the converted bytes. */
   @FunctionalInterface
   interface Sink {
     void write(MemorySegment bytes, long offset) throws IOException;
@@ -73,7 +72,6 @@ final class BaseConversion {
     return format;
   }
 
-  /** The size of the result. */
   long bytes() {
     return bytes;
   }

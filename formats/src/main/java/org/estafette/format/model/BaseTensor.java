@@ -15,7 +15,6 @@ import org.estafette.memory.TensorSpec;
  * @param origin says where it is mapped from, or that it is computed
  */
 record BaseTensor(TensorSpec spec, WeightFormat stored, Origin origin, Source source) {
-  /** Where the values come from. */
   enum Origin {
     FILE,
 
@@ -26,13 +25,11 @@ record BaseTensor(TensorSpec spec, WeightFormat stored, Origin origin, Source so
     UNUSED
   }
 
-  /** Gives the values. */
   @FunctionalInterface
   interface Source {
     StoredMatrix get() throws IOException;
   }
 
-  /** Writes a tensor's values. */
   @FunctionalInterface
   interface Reader {
     void readInto(Float32Vector values) throws IOException;
@@ -61,7 +58,7 @@ record BaseTensor(TensorSpec spec, WeightFormat stored, Origin origin, Source so
     return new BaseTensor(spec, WeightFormat.FLOAT32, Origin.MEMORY, source);
   }
 
-  /** The same for a tensor that an adapter replaces. */
+  /** Marks this tensor as one that an adapter replaces. */
   BaseTensor unused() {
     return new BaseTensor(spec, stored, Origin.UNUSED, source);
   }

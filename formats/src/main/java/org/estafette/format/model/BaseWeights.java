@@ -123,18 +123,15 @@ public final class BaseWeights {
     return tensors.stream().anyMatch(t -> formatOf(t, format) != t.stored());
   }
 
-  /** The size of the weights in a format. */
   public long bytes(Optional<WeightFormat> format) {
     return used().stream().mapToLong(t -> bytes(t, format)).sum();
   }
 
-  /** The size of one tensor in a format. */
   public long bytes(String name, Optional<WeightFormat> format) {
     BaseTensor tensor = byName.get(name);
     return tensor == null || tensor.origin() == Origin.UNUSED ? 0 : bytes(tensor, format);
   }
 
-  /** The format that a tensor has in a base of that format. */
   public WeightFormat formatOf(String name, Optional<WeightFormat> format) {
     return formatOf(Objects.requireNonNull(byName.get(name), name), format);
   }
@@ -201,7 +198,6 @@ public final class BaseWeights {
     return prevailing(format) + ", " + Sizes.bytes(bytes(format));
   }
 
-  /** The weights as they are stored. */
   public synchronized StoredWeights asStored() throws IOException {
     if (asStored == null) {
       asStored = collect(Map.of());

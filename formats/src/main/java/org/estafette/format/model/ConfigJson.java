@@ -139,7 +139,6 @@ final class ConfigJson {
     return root.path(key).doubleValue();
   }
 
-  /** A required number. */
   double number(String key) {
     if (!has(key)) {
       throw malformed(key, "a number");

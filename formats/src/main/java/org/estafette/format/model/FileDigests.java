@@ -42,7 +42,6 @@ public record FileDigests(Map<String, String> sha256) {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Copies the map. */
   public FileDigests {
     sha256 = Map.copyOf(sha256);
   }
@@ -109,7 +108,6 @@ public record FileDigests(Map<String, String> sha256) {
     return recorded != null && Files.isRegularFile(config) && !recorded.equals(digest(config));
   }
 
-  /** These digests and those. */
   public FileDigests and(FileDigests other) {
     Map<String, String> all = new TreeMap<>(sha256);
     all.putAll(other.sha256);

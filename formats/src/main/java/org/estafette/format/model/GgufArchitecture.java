@@ -46,7 +46,6 @@ public record GgufArchitecture(
     return new GgufArchitecture(name, traits, keys, factor);
   }
 
-  /** Whether it has this trait. */
   public boolean has(Trait trait) {
     return traits.contains(trait);
   }

@@ -102,7 +102,6 @@ public final class KnownDigests {
     return UserCache.key(List.of(file.toRealPath().toString(), version.toString()));
   }
 
-  /** The digest of a text. */
   public static String ofLines(List<String> lines) {
     MessageDigest sha = Sha256.start();
     lines.forEach(line -> sha.update((line + "\n").getBytes(StandardCharsets.UTF_8)));

@@ -129,7 +129,7 @@ final class ListedModel {
     return mask || CONSTANT.matcher(name).matches();
   }
 
-  /** Those of the text model outside its blocks. */
+  /** The text model's matrices outside its blocks. */
   private Stream<String> matrices() {
     return shapes.keySet().stream()
         .filter(name -> shape(name).size() == 2)
@@ -156,7 +156,6 @@ final class ListedModel {
     return blocks;
   }
 
-  /** The name of the token table. */
   String table() {
     return table;
   }
@@ -197,7 +196,6 @@ final class ListedModel {
         .orElse(otherwise);
   }
 
-  /** How a smaller format treats a tensor. */
   Rounding rounding(TensorSpec tensor) {
     List<Integer> shape = tensor.shape();
     if (shape.size() < 2 || Math.min(shape.get(shape.size() - 2), shape.getLast()) < SMALL) {

@@ -88,7 +88,6 @@ final class LlamaDescription {
     }
   }
 
-  /** The rotation that config.json gives for all blocks. */
   Rotation usualRotation() {
     return RotationReader.of(c).read("rope_theta", headWidth);
   }

@@ -227,12 +227,10 @@ public final class ModelArchitecture {
     return json.path("model_type").asText();
   }
 
-  /** The vocabulary size. */
   public int vocabulary() {
     return listed == null ? config().vocabulary() : listed.vocabulary();
   }
 
-  /** The number of blocks of the text model. */
   public int layers() {
     return listed == null ? config().layers() : listed.blocks().count();
   }
@@ -242,7 +240,6 @@ public final class ModelArchitecture {
     return listed == null ? config instanceof GptConfig : listed.isTransposed();
   }
 
-  /** The name of the token table in the layout. */
   public String table() {
     if (listed != null) {
       return listed.table();

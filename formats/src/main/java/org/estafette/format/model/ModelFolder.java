@@ -49,12 +49,10 @@ public record ModelFolder(
   private static final List<String> VOCABULARIES =
       List.of("tokenizer.json", "vocab.json", "tokenizer.model");
 
-  /** A model that was given as a folder. */
   public ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAdapter adapters) {
     this(path, form, adapters, null);
   }
 
-  /** Whether a path is such a folder. */
   public static boolean is(Path path) {
     return Files.isRegularFile(path.resolve(CONFIG)) || hasAdapters(path);
   }
@@ -66,7 +64,6 @@ public record ModelFolder(
     }
   }
 
-  /** Whether a path is the folder of an adapter. */
   public static boolean hasAdapters(Path path) {
     return Files.isRegularFile(path.resolve(AdapterConfig.NAME));
   }
@@ -216,7 +213,6 @@ public record ModelFolder(
     return name == null ? path.toAbsolutePath().normalize().toString() : name.toString();
   }
 
-  /** As {@link #location}, for {@link #tokenizerFolder}. */
   public String tokenizerLocation() {
     return adapters == null || tokenizerFolder().equals(path)
         ? location()
@@ -259,7 +255,6 @@ public record ModelFolder(
     }
   }
 
-  /** The first few of some tensors, for a message. */
   static String some(List<String> tensors) {
     int shown = Math.min(3, tensors.size());
     return String.join(", ", tensors.subList(0, shown))

@@ -24,10 +24,9 @@ import org.estafette.format.hub.HubName;
  * @param files its licences, notices and policies, by name
  */
 public record ModelTerms(Map<String, String> fields, Map<String, byte[]> files) {
-  /** Those of a model that was trained from scratch. */
+  /** The terms of a model that was trained from scratch. */
   public static final ModelTerms NONE = new ModelTerms(Map.of(), Map.of());
 
-  /** The name of a model's card. */
   public static final String CARD = "README.md";
 
   private static final List<String> FILES =
@@ -106,7 +105,6 @@ public record ModelTerms(Map<String, String> fields, Map<String, byte[]> files) 
     }
   }
 
-  /** The same without the name of a base model. */
   public ModelTerms withoutBase() {
     Map<String, String> others = new LinkedHashMap<>(fields);
     others.remove("base_model");

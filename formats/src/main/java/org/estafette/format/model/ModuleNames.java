@@ -22,7 +22,6 @@ final class ModuleNames {
     this.defaultTargets = gpt2 ? List.of("c_attn") : List.of("q_proj", "v_proj");
   }
 
-  /** The module that a tensor belongs to. */
   static String of(String tensor) {
     return tensor.replaceFirst("\\.(weight|bias)$", "");
   }

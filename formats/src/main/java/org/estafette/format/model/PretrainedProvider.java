@@ -14,7 +14,6 @@ import org.estafette.algorithm.model.ModelProvider;
  */
 @AutoService(ModelProvider.class)
 public final class PretrainedProvider implements ModelProvider {
-  /** Its name in the configuration. */
   public static final String KIND = "pretrained";
 
   private static final Option<String> CONFIG =

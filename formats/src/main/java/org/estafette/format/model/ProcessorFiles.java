@@ -18,7 +18,7 @@ public final class ProcessorFiles {
 
   private ProcessorFiles() {}
 
-  /** Those that a folder has, by name. */
+  /** The processor's files in a folder, by name. */
   public static Map<String, byte[]> in(Path folder) throws IOException {
     Map<String, byte[]> files = new TreeMap<>();
     for (String name : NAMES) {

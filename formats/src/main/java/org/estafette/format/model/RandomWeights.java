@@ -16,9 +16,6 @@ final class RandomWeights {
 
   private RandomWeights() {}
 
-  /**
-   * @param table the name of the token table
-   */
   static Float32Vector draw(DecoderConfig model, ConfigJson config, String table, long seed) {
     Layout layout = model.layout();
     Float32Vector weights = Float32Vector.allocate(layout.length());

@@ -26,7 +26,7 @@ import org.estafette.memory.TensorSpec;
  * {@code v_proj} and the token table would add 0.05 and 0.12 to that model's loss on WikiText.
  */
 enum Rounding {
-  /** It stays as it is stored. */
+  /** The tensor stays as it is stored. */
   NONE,
 
   /**
@@ -35,7 +35,7 @@ enum Rounding {
    */
   MILD,
 
-  /** It gets the format. */
+  /** The tensor is rounded to the format. */
   FULL;
 
   /** GPT-2's table of positions, which is small, and suffers from rounding. */

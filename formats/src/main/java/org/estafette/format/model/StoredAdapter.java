@@ -86,7 +86,6 @@ public final class StoredAdapter {
     return changed;
   }
 
-  /** The names of the model's tensors that it trains. */
   Set<String> trained() {
     Set<String> trained = new HashSet<>(layout.inFull());
     layout.lowRank().forEach(l -> trained.add(l.matrix()));
@@ -212,7 +211,6 @@ public final class StoredAdapter {
     }
   }
 
-  /** The model that it adapts. */
   public ModelFolder base() {
     return base;
   }
@@ -222,7 +220,6 @@ public final class StoredAdapter {
     return config;
   }
 
-  /** What it trains. */
   public LoraLayout layout() {
     return layout;
   }

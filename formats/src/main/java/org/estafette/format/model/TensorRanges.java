@@ -23,7 +23,7 @@ final class TensorRanges {
   /** By name, with layer 2 before layer 10. */
   static final Comparator<String> ORDER = TensorRanges::compare;
 
-  /** The largest models have about 100,000. */
+  /** A bound on the tensors of a model; the largest models have about 100,000. */
   private static final int MAX_TENSORS = 1_000_000;
 
   // A coordinator chooses the text, so nothing in it may multiply without a bound.
@@ -45,12 +45,10 @@ final class TensorRanges {
 
   private TensorRanges() {}
 
-  /** The parts of a name between its dots. */
   static List<String> parts(String name) {
     return List.of(name.split("\\.", -1));
   }
 
-  /** Whether a part of a name counts layers or experts. */
   static boolean isNumber(String part) {
     boolean digits = !part.isEmpty() && part.length() <= 6;
     for (int i = 0; digits && i < part.length(); i++) {

@@ -36,7 +36,7 @@ public record TransformersFiles(Map<String, Object> config, Map<String, byte[]> 
   private static final String PAD = "pad_token_id";
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Those of a model without a tokenizer. */
+  /** The files of a model without a tokenizer. */
   public static TransformersFiles of(Map<String, Object> config) {
     return new TransformersFiles(asMap(standalone(config)), Map.of());
   }

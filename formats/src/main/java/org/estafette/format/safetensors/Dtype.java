@@ -5,31 +5,22 @@ package org.estafette.format.safetensors;
  * into vectors.
  */
 public enum Dtype {
-  /** float64. */
   F64(8),
-  /** int64. */
   I64(8),
-  /** Unsigned int64. */
   U64(8),
-  /** float32. */
   F32(4),
-  /** int32. */
   I32(4),
-  /** Unsigned int32. */
   U32(4),
   /** float16, IEEE 754's half precision. */
   F16(2),
   /** bfloat16: the upper 16 bits of a float32. */
   BF16(2),
-  /** int16. */
   I16(2),
-  /** Unsigned int16. */
   U16(2),
   /** float8 with 2 bits of mantissa. */
   F8_E5M2(1),
   /** float8 with 3 bits of mantissa. */
   F8_E4M3(1),
-  /** int8. */
   I8(1),
   /** Bytes. */
   U8(1),
@@ -59,7 +50,6 @@ public enum Dtype {
         ((Float.isNaN(value) ? bits | 0x400000 : bits + 0x7fff + (bits >>> 16 & 1)) >>> 16);
   }
 
-  /** Widens a bfloat16. */
   static float ofBfloat16(short bits) {
     return Float.intBitsToFloat(bits << 16);
   }

@@ -144,7 +144,6 @@ public final class SafetensorsFile implements AutoCloseable {
     }
   }
 
-  /** Refuses a tensor that cannot be read as {@code spec}. */
   void check(StoredTensor tensor, TensorSpec spec) throws ModelFileException {
     boolean fits = tensor.shape().equals(spec.shape().stream().map(Integer::longValue).toList());
     if (!fits || !tensor.dtype().isFloating()) {

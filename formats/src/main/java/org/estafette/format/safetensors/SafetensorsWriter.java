@@ -34,10 +34,8 @@ public final class SafetensorsWriter {
   private final Set<String> names = new LinkedHashSet<>();
   private final Map<String, String> metadata = new LinkedHashMap<>();
 
-  /** Receives the bytes of a file. */
   @FunctionalInterface
   public interface Sink {
-    /** Writes all of {@code bytes}. */
     void write(ByteBuffer bytes) throws IOException;
   }
 
@@ -56,7 +54,6 @@ public final class SafetensorsWriter {
 
   private record Source(String name, Dtype dtype, List<Long> shape, long bytes, Data data) {}
 
-  /** Adds an entry to {@code __metadata__}. */
   public SafetensorsWriter metadata(String key, String value) {
     metadata.put(key, value);
     return this;
@@ -82,7 +79,6 @@ public final class SafetensorsWriter {
     return this;
   }
 
-  /** The type of a vector's elements. */
   public static Dtype ofVector(FlatVector vector) {
     return vector instanceof Float32Vector ? Dtype.F32 : Dtype.F64;
   }
@@ -175,7 +171,6 @@ public final class SafetensorsWriter {
     };
   }
 
-  /** Whether no tensor was added. */
   public boolean isEmpty() {
     return sources.isEmpty();
   }

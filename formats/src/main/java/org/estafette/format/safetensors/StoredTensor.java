@@ -12,12 +12,10 @@ import java.util.List;
  * @param bytes its length in bytes
  */
 public record StoredTensor(String name, Dtype dtype, List<Long> shape, long offset, long bytes) {
-  /** Copies the shape. */
   public StoredTensor {
     shape = List.copyOf(shape);
   }
 
-  /** Number of elements. */
   public long size() {
     return bytes / dtype.bytes();
   }

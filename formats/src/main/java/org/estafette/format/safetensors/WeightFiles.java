@@ -28,10 +28,8 @@ import org.estafette.topology.NameSuggestion;
  * only has them in {@code adapter_model.safetensors}.
  */
 public final class WeightFiles implements AutoCloseable {
-  /** The weights of a model that has one file. */
   public static final String MODEL = "model.safetensors";
 
-  /** The weights of an adapter. */
   public static final String ADAPTERS = "adapter_model.safetensors";
 
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
@@ -72,7 +70,6 @@ public final class WeightFiles implements AutoCloseable {
     }
   }
 
-  /** Whether a folder has the weights of a whole model, not only adapters. */
   public static boolean hasFullModel(Path folder) {
     return Files.exists(folder.resolve(MODEL)) || Files.exists(folder.resolve(INDEX));
   }
@@ -159,7 +156,6 @@ public final class WeightFiles implements AutoCloseable {
             + "'");
   }
 
-  /** Names of all tensors. */
   public Set<String> names() {
     return byTensor.keySet();
   }
@@ -206,7 +202,6 @@ public final class WeightFiles implements AutoCloseable {
     }
   }
 
-  /** The checks of {@link #readInto} alone. */
   public void check(Layout layout, UnaryOperator<String> names) throws ModelFileException {
     for (TensorSpec spec : layout.tensors()) {
       String name = names.apply(spec.name());
@@ -214,7 +209,6 @@ public final class WeightFiles implements AutoCloseable {
     }
   }
 
-  /** As {@link #readInto}, for one tensor. */
   public void read(String name, TensorSpec spec, FlatVector vector) throws ModelFileException {
     file(name).check(get(name), spec);
     file(name).read(get(name), spec, vector);

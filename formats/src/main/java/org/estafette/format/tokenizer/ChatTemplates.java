@@ -19,7 +19,6 @@ public final class ChatTemplates {
   /** The name of the template that is used unless another is chosen. */
   public static final String DEFAULT = "default";
 
-  /** The folder in which transformers keeps all templates but the default. */
   public static final String FOLDER = "additional_chat_templates";
 
   /** Transformers chooses this template for a chat with tools. */
@@ -41,7 +40,6 @@ public final class ChatTemplates {
 
   private ChatTemplates() {}
 
-  /** Whether a path below a model's folder is that of a template with a name. */
   public static boolean isNamedFile(String path) {
     return NAMED_FILE.matcher(path).matches();
   }
@@ -127,7 +125,6 @@ public final class ChatTemplates {
     return all;
   }
 
-  /** The files without any template but the default. */
   static Map<String, byte[]> onlyDefault(Map<String, byte[]> files) {
     SortedMap<String, String> all = in(files);
     return all.keySet().retainAll(Set.of(DEFAULT)) ? replace(files, all) : files;

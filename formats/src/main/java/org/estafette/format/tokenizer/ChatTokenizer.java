@@ -71,12 +71,11 @@ public final class ChatTokenizer {
       {%- endif %}
       """;
 
-  /** Where the template comes from. */
   public enum Origin {
     MODEL,
     USER,
     DEFAULT,
-    /** The plain one, given for a model that was trained with it. */
+    /** The plain template, for a model that was trained with it. */
     LEARNED,
     /** The user wants no template. */
     NONE
@@ -202,7 +201,6 @@ public final class ChatTokenizer {
     return origin;
   }
 
-  /** The template's text. */
   public String source() {
     return source;
   }

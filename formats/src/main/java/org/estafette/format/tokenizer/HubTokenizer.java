@@ -21,7 +21,6 @@ public final class HubTokenizer {
     return name == null ? location : fetch(name).folder();
   }
 
-  /** Fetches a tokenizer, and refuses a model that has none. */
   public static Snapshot fetch(HubName name) throws IOException {
     return Hub.ofEnvironment().fetch(name, HubTokenizer::fetchRequired);
   }

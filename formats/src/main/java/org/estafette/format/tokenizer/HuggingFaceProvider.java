@@ -48,7 +48,6 @@ public final class HuggingFaceProvider implements TokenizerProvider {
     return HuggingFaceTokenizer.of(all);
   }
 
-  /** See {@link HuggingFaceTokenizer#literal}. */
   Tokenizer openLiterally(Map<String, byte[]> files) {
     if (isOfByteModel(files)) {
       return new ByteTokenizer();

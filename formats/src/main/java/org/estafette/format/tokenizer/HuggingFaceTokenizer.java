@@ -104,7 +104,6 @@ final class HuggingFaceTokenizer implements Tokenizer {
     return special;
   }
 
-  /** The IDs of the added tokens by their texts. */
   Map<String, Integer> added() {
     return json.special();
   }

@@ -98,7 +98,6 @@ final class NativeTokenizer {
     return decode(tokens, true);
   }
 
-  /** The text of tokens. */
   String decode(int[] tokens, boolean skipSpecialTokens) {
     long[] wide = new long[tokens.length];
     for (int i = 0; i < wide.length; i++) {

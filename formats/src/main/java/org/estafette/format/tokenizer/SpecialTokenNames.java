@@ -55,7 +55,6 @@ record SpecialTokenNames(Map<String, JsonNode> named, List<JsonNode> extra) {
     return new SpecialTokenNames(given, extra);
   }
 
-  /** The text of each token that has a role. */
   Map<String, String> texts() {
     Map<String, String> texts = new LinkedHashMap<>();
     named.forEach((role, token) -> texts.put(role, text(token)));

@@ -61,7 +61,6 @@ enum TokenizerClass {
     return defaultTokens;
   }
 
-  /** The class that a tokenizer's own files name. */
   static TokenizerClass of(Map<String, byte[]> files) {
     return named(new TokenizerSettings(files).text(KEY), files);
   }

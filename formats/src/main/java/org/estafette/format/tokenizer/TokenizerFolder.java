@@ -37,7 +37,7 @@ public final class TokenizerFolder {
 
   static final String MODEL = "config.json";
 
-  /** The largest tokenizers have 40 MB. */
+  /** A bound on a file's size; the largest tokenizers have 40 MB. */
   private static final long MAX_FILE_BYTES = 1L << 28;
 
   private TokenizerFolder() {}

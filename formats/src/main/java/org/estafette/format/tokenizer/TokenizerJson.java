@@ -132,7 +132,6 @@ record TokenizerJson(
         vocabulary.staysWithinWords(true, special.keySet()));
   }
 
-  /** Passes each token of a file's vocabulary, with its ID. */
   static void forEachToken(byte[] content, ObjIntConsumer<String> vocabulary) {
     try (JsonParser json = JSON.createParser(content)) {
       json.nextToken();

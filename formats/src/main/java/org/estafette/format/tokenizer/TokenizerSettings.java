@@ -16,7 +16,6 @@ final class TokenizerSettings {
   static final String CONFIG = "tokenizer_config.json";
   static final String SPECIAL = "special_tokens_map.json";
 
-  /** The key of the added tokens in {@link #CONFIG}. */
   static final String ADDED = "added_tokens_decoder";
 
   /** Python writes Infinity into the config.json of some models. */

@@ -24,7 +24,6 @@ public final class WordCounts {
   private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
   private final LongAdder bytes = new LongAdder();
 
-  /** Counts the words of a text. */
   public void add(String text) {
     Map<String, long[]> local = new HashMap<>();
     Matcher words = WORD.matcher(text);
@@ -46,7 +45,6 @@ public final class WordCounts {
     return bytes.sum();
   }
 
-  /** How often each word occurred. */
   Map<String, Long> counts() {
     Map<String, Long> all = new HashMap<>();
     counts.forEach((word, count) -> all.put(word, count.sum()));

@@ -108,7 +108,6 @@ public final class Core {
     return part;
   }
 
-  /** Copies the core's elements out of a vector of the full model. */
   public void gather(FlatVector ofFull, FlatVector ofCore) {
     checkLengths(ofFull, ofCore);
     for (Block b : blocks) {
@@ -162,7 +161,6 @@ public final class Core {
     return new OnDevice(device, ofFull, ofCore);
   }
 
-  /** Copies between two vectors of a device. */
   public final class OnDevice {
     private final Device device;
     private final DeviceVector[] ofFull;
@@ -174,14 +172,12 @@ public final class Core {
       this.ofCore = blocks.stream().map(b -> b.ofCore(part)).toArray(DeviceVector[]::new);
     }
 
-    /** As {@link Core#gather}. */
     public void gather() {
       for (int i = 0; i < ofFull.length; i++) {
         copy(blocks.get(i), ofFull[i], blocks.get(i).stride, ofCore[i], blocks.get(i).columns);
       }
     }
 
-    /** As {@link Core#scatter}. */
     public void scatter() {
       for (int i = 0; i < ofFull.length; i++) {
         copy(blocks.get(i), ofCore[i], blocks.get(i).columns, ofFull[i], blocks.get(i).stride);

@@ -47,7 +47,6 @@ final class ArenaFormats {
     }
   }
 
-  /** The number of ranges. */
   synchronized int ranges() {
     return count;
   }

@@ -25,7 +25,6 @@ final class AsyncCopy implements PendingCopy {
     driver.waitFor(stream, done);
   }
 
-  /** Starts a copy from device address {@code from}. */
   static AsyncCopy toHost(GpuContext gpu, long from, Float32Vector target) {
     AsyncCopy copy = new AsyncCopy(gpu, target);
     CudaDriver driver = gpu.runtime.driver();
@@ -34,7 +33,6 @@ final class AsyncCopy implements PendingCopy {
     return copy;
   }
 
-  /** Starts a copy to device address {@code to}. */
   static AsyncCopy toDevice(GpuContext gpu, long to, Float32Vector source) {
     AsyncCopy copy = new AsyncCopy(gpu, source);
     CudaDriver driver = gpu.runtime.driver();

@@ -10,7 +10,6 @@ import org.estafette.device.DeviceVector;
  * a kernel for the head width, otherwise float32.
  */
 final class CudaAttention {
-  /** Maximum head width. */
   static final int MAX_HEAD_WIDTH = 256;
 
   /** Wider heads have one kernel, in float32 and with smaller tiles. */

@@ -2,7 +2,6 @@ package org.estafette.device.cuda;
 
 /** The functions used from cuBLAS. Failures are thrown as {@link CudaException}. */
 interface CudaBlas {
-  /** Element type of an operand. */
   enum Type {
     FLOAT32(0),
     BFLOAT16(14);

@@ -59,7 +59,6 @@ final class CudaBlasLibrary implements CudaBlas {
             JAVA_INT);
   }
 
-  /** Loads the library. */
   static CudaBlasLibrary open(CudaLibraries.Found found) throws CudaUnavailableException {
     return new CudaBlasLibrary(new Binding(found.open(), found.toString()), found.toString());
   }

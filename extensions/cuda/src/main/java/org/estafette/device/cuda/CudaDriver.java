@@ -17,7 +17,6 @@ interface CudaDriver {
   /** Version of the driver API: 13010 is 13.1. */
   int version();
 
-  /** Number of GPUs. */
   int devices();
 
   String deviceName(int ordinal);

@@ -95,7 +95,6 @@ final class CudaDriverLibrary implements CudaDriver {
     this.fill = b.link("cuMemsetD32Async", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG);
   }
 
-  /** Loads and initializes the driver. */
   static CudaDriverLibrary open(CudaLibraries.Found found) throws CudaUnavailableException {
     SymbolLookup symbols = found.open();
     CudaDriverLibrary driver = new CudaDriverLibrary(new Binding(symbols, found.toString()));

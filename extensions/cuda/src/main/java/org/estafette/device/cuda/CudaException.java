@@ -21,7 +21,6 @@ final class CudaException extends RuntimeException {
     this.code = -1;
   }
 
-  /** The library's error code. */
   int code() {
     return code;
   }

@@ -71,7 +71,6 @@ final class CudaLibraries {
     this.named = named;
   }
 
-  /** Uses this process's environment. */
   static CudaLibraries ofProcess() {
     return new CudaLibraries(
         Platform.current(),
@@ -176,7 +175,6 @@ final class CudaLibraries {
     return null;
   }
 
-  /** NVRTC, the kernel compiler, in any version. */
   Found nvrtc() throws CudaUnavailableException {
     return nvrtc(ANY);
   }
@@ -199,7 +197,6 @@ final class CudaLibraries {
     return toolkit("NVRTC", files.nvrtc(), max, suits);
   }
 
-  /** cuBLAS; see {@link #nvrtc(int)}. */
   Found cublas(int max) throws CudaUnavailableException {
     return toolkit("cuBLAS", files.cublas(), max, _ -> true);
   }

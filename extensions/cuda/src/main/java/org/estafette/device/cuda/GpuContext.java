@@ -22,7 +22,6 @@ import org.slf4j.LoggerFactory;
 final class GpuContext {
   private static final Logger LOG = LoggerFactory.getLogger(GpuContext.class);
 
-  /** Threads per block for elementwise kernels. */
   static final int BLOCK = 256;
 
   /** Memory left free for the driver and for modules loaded by cuBLAS. */
@@ -158,7 +157,6 @@ final class GpuContext {
     }
   }
 
-  /** Makes this GPU's context the calling thread's current one. */
   void makeCurrent() {
     ThreadStream last = CURRENT.get();
     if (last == null || last.gpu != this) {
@@ -301,17 +299,14 @@ final class GpuContext {
     return a.bfloats + 2 * from;
   }
 
-  /** Address of an input operand in bfloat16 or float32. */
   long input(boolean bfloat16, String name, DeviceVector v, long n) {
     return bfloat16 ? bfloatInput(name, v, n) : floatInput(name, v, n);
   }
 
-  /** Address of an output operand in float32. */
   long floatOutput(String name, DeviceVector v, long n) {
     return need(name, v, n);
   }
 
-  /** Address of an output operand in bfloat16. */
   long bfloatOutput(String name, DeviceVector v, long n) {
     need(name, v, n);
     CudaArena a = arena(name, v);

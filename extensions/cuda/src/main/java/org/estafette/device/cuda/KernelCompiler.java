@@ -10,7 +10,6 @@ interface KernelCompiler {
    */
   byte[] compile(String file, int architecture);
 
-  /** Whether it knows GPUs of this architecture. */
   boolean supports(int architecture);
 
   /** Version and location of the compiler. */

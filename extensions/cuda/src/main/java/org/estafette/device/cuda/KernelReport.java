@@ -78,12 +78,10 @@ public final class KernelReport {
     return m.group(group) == null ? 0 : Integer.parseInt(m.group(group));
   }
 
-  /** Resource usage by kernel and architecture. */
   public Map<String, Map<Integer, Row>> rows() {
     return rows;
   }
 
-  /** The report as a Markdown table. */
   public String markdown() {
     StringBuilder s = new StringBuilder();
     s.append("Compiled by ").append(compiler).append(", through `java.lang.foreign`.\n\n");

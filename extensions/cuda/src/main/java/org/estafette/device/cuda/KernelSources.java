@@ -14,7 +14,6 @@ import org.estafette.platform.Sha256;
 
 /** The sources of the kernels, which are resources of this package. */
 final class KernelSources {
-  /** The header that all files include. */
   static final String COMMON = "common.cuh";
 
   /** The source files. Each is compiled to a separate module. */
@@ -38,7 +37,6 @@ final class KernelSources {
 
   private KernelSources() {}
 
-  /** The content of a file. */
   static String text(String file) {
     try (InputStream in = KernelSources.class.getResourceAsStream(file)) {
       if (in == null) {

@@ -18,7 +18,6 @@ final class Kernels {
   private final List<Long> modules = new ArrayList<>();
   private final Map<String, Integer> allowed = new ConcurrentHashMap<>();
 
-  /** A loaded kernel. */
   record Kernel(String name, long function) {}
 
   /**

@@ -33,7 +33,6 @@ final class Nvml implements GpuLoad {
     this.version = b.link("nvmlSystemGetDriverVersion", JAVA_LONG, JAVA_INT);
   }
 
-  /** Loads and initializes the library. */
   static GpuLoad open(CudaLibraries.Found found) {
     try {
       Binding binding = new Binding(found.open(), found.toString());

@@ -37,12 +37,10 @@ final class Nvrtc implements KernelCompiler {
     errorText = b.linkText("nvrtcGetErrorString");
   }
 
-  /** Loads the library. */
   static Nvrtc open(CudaLibraries.Found found) throws CudaUnavailableException {
     return new Nvrtc(new Binding(found.open(), found.toString()), found.toString());
   }
 
-  /** Compiler options for an architecture. */
   static List<String> options(int architecture) {
     return List.of(
         "--std=c++17", "--gpu-architecture=sm_" + architecture, "-default-device", "-lineinfo");

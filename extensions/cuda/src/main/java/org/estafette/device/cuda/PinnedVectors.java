@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
  * <p>Shared by all GPUs: memory pinned by one GPU is pinned for all, and cannot be pinned twice.
  */
 final class PinnedVectors {
-  /** Maximum number of idle pinned vectors per GPU. */
   private static final int MAX_IDLE = 8;
 
   private static final long MIN_BYTES = 1L << 20;
@@ -52,7 +51,6 @@ final class PinnedVectors {
     this.driver = driver;
   }
 
-  /** Called when a GPU is opened. */
   synchronized void open() {
     gpus++;
   }

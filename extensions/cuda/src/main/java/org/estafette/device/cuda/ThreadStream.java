@@ -71,13 +71,11 @@ final class ThreadStream {
     return architecture >= 90 ? 32L << 20 : 4L << 20;
   }
 
-  /** Starts the parameter list of a launch. */
   ThreadStream with(long address) {
     end = 0;
     return and(address);
   }
 
-  /** Appends an address or a long. */
   ThreadStream and(long value) {
     end = (end + 7) & ~7;
     parameters.set(JAVA_LONG, end, value);
@@ -85,14 +83,12 @@ final class ThreadStream {
     return this;
   }
 
-  /** Appends an int. */
   ThreadStream and(int value) {
     parameters.set(JAVA_INT, end, value);
     end += Integer.BYTES;
     return this;
   }
 
-  /** Appends a float. */
   ThreadStream and(float value) {
     parameters.set(JAVA_FLOAT, end, value);
     end += Float.BYTES;
@@ -104,7 +100,6 @@ final class ThreadStream {
     return and(value ? 1 : 0);
   }
 
-  /** Launches a kernel with the current parameters. */
   void run(String kernel, int gridX, int gridY, int gridZ, int block, int shared) {
     Kernels.Kernel k = gpu.kernels.get(kernel, shared);
     driver.launch(

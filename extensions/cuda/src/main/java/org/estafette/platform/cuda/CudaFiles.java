@@ -42,7 +42,6 @@ public final class CudaFiles {
     this.platform = platform;
   }
 
-  /** Whether NVIDIA has a driver for this platform. */
   public boolean exist() {
     return platform.os() != Platform.Os.MACOS;
   }
@@ -52,19 +51,16 @@ public final class CudaFiles {
     return onWindows() ? List.of("nvcuda.dll") : List.of("libcuda.so.1", "libcuda.so");
   }
 
-  /** The name of NVIDIA's management library. */
   public String management() {
     return onWindows() ? "nvml.dll" : "libnvidia-ml.so.1";
   }
 
-  /** The kernel compiler. */
   public Library nvrtc() {
     return onWindows()
         ? new Library("nvrtc64_", "nvrtc-builtins64_", "nvrtc64_*.dll", "0_0.dll")
         : new Library("libnvrtc.so", "libnvrtc-builtins.so", "libnvrtc.so", "");
   }
 
-  /** The library for matrix products. */
   public Library cublas() {
     return onWindows()
         ? new Library("cublas64_", "cublasLt64_", "cublas64_*.dll", ".dll")

@@ -12,7 +12,6 @@ public final class ModuleActor {
 
   private ModuleActor() {}
 
-  /** Spawns the actor, and watches it. */
   public static void spawn(ActorContext<?> parent, ModuleHost host) {
     parent.watch(
         parent.spawn(

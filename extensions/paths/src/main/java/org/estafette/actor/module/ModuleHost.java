@@ -56,7 +56,6 @@ public final class ModuleHost {
     return started;
   }
 
-  /** See {@link Host#ended}. */
   public CompletableFuture<String> ended() {
     return host.join().ended();
   }
@@ -66,7 +65,7 @@ public final class ModuleHost {
     return state;
   }
 
-  /** Leaves once the run has saved the modules. */
+  /** Leaves the run once the coordinator has saved the modules. */
   public void leave() {
     leaving = true;
     ModuleServer current = server;

@@ -65,7 +65,6 @@ record ModuleMap(ModulePlacement placement, Map<HostInfo, List<Integer>> held) {
         .collect(Collectors.joining(", "));
   }
 
-  /** A line for each server. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     held.forEach((server, modules) ->

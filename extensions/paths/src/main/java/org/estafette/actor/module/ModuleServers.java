@@ -75,7 +75,6 @@ final class ModuleServers {
     this.stalled = stalled;
   }
 
-  /** Lets servers join. */
   void start() {
     hosts.subscribe(PURPOSE, new Events());
   }
@@ -87,7 +86,6 @@ final class ModuleServers {
     return lines;
   }
 
-  /** Whether as many servers are there as the run wants. */
   synchronized boolean complete() {
     return staying().size() >= wanted;
   }

@@ -55,7 +55,6 @@ final class Passages {
     return (int) (starts[passage + 1] - starts[passage]);
   }
 
-  /** The passage that has the token at that position. */
   int at(long position) {
     int found = Arrays.binarySearch(starts, position);
     return found >= 0 ? found : -found - 2;

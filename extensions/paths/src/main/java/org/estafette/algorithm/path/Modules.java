@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Modules extends ModelState {
 
-  /** How they make paths. */
   PathPlan plan();
 
   /** The outer steps that a module has taken. */

@@ -4,7 +4,6 @@ package org.estafette.algorithm.path;
 public final class ModulesLostException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** The message says which modules, and why. */
   public ModulesLostException(String message) {
     super(message);
   }

@@ -91,7 +91,6 @@ public final class PathPlan {
         .toList();
   }
 
-  /** The levels and their modules. */
   public PathShape shape() {
     return shape;
   }

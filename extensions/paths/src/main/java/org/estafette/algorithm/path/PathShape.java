@@ -43,17 +43,14 @@ public record PathShape(List<Integer> choices) {
     return new PathShape(Arrays.stream(text.split("[x×]")).map(Integer::valueOf).toList());
   }
 
-  /** The number of levels. */
   public int levels() {
     return choices.size();
   }
 
-  /** The number of paths. */
   public int paths() {
     return choices.stream().reduce(1, (a, b) -> a * b);
   }
 
-  /** The number of modules of all levels. */
   public int modules() {
     return firstModule(levels());
   }
@@ -72,7 +69,6 @@ public record PathShape(List<Integer> choices) {
     return firstModule(level) + choice(path, level);
   }
 
-  /** The level of a module. */
   public int level(int module) {
     int level = 0;
     while (module >= firstModule(level + 1)) {

@@ -34,7 +34,6 @@ public final class Router {
     this.biases = biases;
   }
 
-  /** The number of paths. */
   public int paths() {
     return biases.length;
   }

@@ -21,7 +21,6 @@ public final class PrivacyAccount {
    * @param count how many rounds
    */
   public record Rounds(double noise, double sampling, long count) {
-    /** Checks the numbers. */
     public Rounds {
       if (!(noise > 0 && sampling > 0 && sampling <= 1 && count >= 0)) {
         throw new IllegalArgumentException(
@@ -35,7 +34,6 @@ public final class PrivacyAccount {
       }
     }
 
-    /** That many rounds of the same mechanism. */
     Rounds times(long rounds) {
       return new Rounds(noise, sampling, rounds);
     }
@@ -82,7 +80,6 @@ public final class PrivacyAccount {
     return counts.entrySet().stream().map(e -> e.getKey().times(e.getValue())).toList();
   }
 
-  /** The number of rounds spent. */
   public synchronized long rounds() {
     return counts.values().stream().mapToLong(Long::longValue).sum();
   }

@@ -91,7 +91,6 @@ public final class PrivacyAccountant {
     return new double[ORDERS.length];
   }
 
-  /** Adds the divergences of that many rounds. */
   void addTo(double[] divergences, long rounds) {
     for (int i = 0; i < ORDERS.length; i++) {
       divergences[i] += rounds * perRound[i];

@@ -61,7 +61,6 @@ public final class PrivateMean implements Aggregation {
       return sharers() == 1 ? sampling : 1 - Math.pow(1 - sampling, sharers());
     }
 
-    /** What that many rounds cost. */
     public Rounds cost(long rounds) {
       return new Rounds(noise / sensitivity(), shardSampling(), rounds);
     }

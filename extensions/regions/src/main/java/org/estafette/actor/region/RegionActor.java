@@ -38,7 +38,7 @@ public final class RegionActor extends AbstractBehavior<WorkerMessage> {
   /** The registration that this server gave up last. */
   private WorkerMessage.@Nullable Registered givenUp;
 
-  /** Of the newest main server that has registered this one. */
+  /** The generation of the newest main server that has registered this one. */
   private long generation;
 
   /** Number of the latest pause. */

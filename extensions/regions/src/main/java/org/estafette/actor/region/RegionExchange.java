@@ -201,7 +201,6 @@ final class RegionExchange implements AutoCloseable {
     server.flush(now(), effects);
   }
 
-  /** Whether it has been flushed, and the main server has answered. */
   boolean flushed() {
     return server.flushed();
   }

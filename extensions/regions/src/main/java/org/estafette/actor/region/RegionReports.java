@@ -92,7 +92,7 @@ final class RegionReports {
     return pushes.size() + notes.size() >= FULL;
   }
 
-  /** All since the last report; null if there is nothing. */
+  /** Everything that has happened since the last report; null if there is nothing. */
   @Nullable RegionReport take() {
     if (pushes.isEmpty() && notes.isEmpty()) {
       return null;

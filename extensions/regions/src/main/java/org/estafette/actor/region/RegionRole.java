@@ -23,7 +23,6 @@ public record RegionRole(String name, boolean server) {
     return text.startsWith(WORKER) ? new RegionRole(text.substring(WORKER.length()), false) : null;
   }
 
-  /** The role in a registration. */
   public String text() {
     return (server ? SERVER : WORKER) + name;
   }

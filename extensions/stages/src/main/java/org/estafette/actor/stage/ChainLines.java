@@ -70,7 +70,6 @@ final class ChainLines {
         + (speed >= LinkTable.UNLIMITED ? "" : " at " + Sizes.bytes((long) speed) + "/s");
   }
 
-  /** What the chain's worker says about its machines. */
   static NodeFacts facts(RunningChain chain) {
     int stages = chain.plan.size();
     return new NodeFacts(

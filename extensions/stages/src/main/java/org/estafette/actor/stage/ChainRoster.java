@@ -102,7 +102,7 @@ final class ChainRoster {
     return List.copyOf(free.values());
   }
 
-  /** What is to be done now. The roster takes it for done. */
+  /** Returns the actions that are due, and updates the roster as if they were done. */
   List<Action> decide(double now) {
     List<Action> actions = new ArrayList<>();
     while (retiring.isEmpty()) {

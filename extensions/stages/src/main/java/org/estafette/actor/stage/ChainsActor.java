@@ -70,7 +70,6 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
 
   record Heard(int host, Signal signal) implements Message {}
 
-  /** The run is ending. */
   record Over() implements Message {}
 
   private record Tick() implements Message {}

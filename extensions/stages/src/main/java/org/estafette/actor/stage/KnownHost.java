@@ -18,10 +18,10 @@ final class KnownHost {
   /** Seconds since it was last heard. */
   int silence;
 
-  /** Whether that has lasted too long. */
+  /** Whether the host has sent nothing for too long. */
   boolean silent;
 
-  /** Whether the roster counts on it. */
+  /** Whether the roster may place layers on the host. */
   boolean enlisted;
 
   KnownHost(HostInfo info, double speed) {
@@ -50,7 +50,6 @@ final class KnownHost {
     return !host.guest() && OWN.matcher(host.key()).matches();
   }
 
-  /** For users. */
   String name() {
     String machine = info.facts().host();
     return own() || machine.isEmpty() || info.key().startsWith(machine)

@@ -30,10 +30,8 @@ public record StageStatus(
     boolean recompute,
     @Nullable String activations,
     @Nullable Double busy) {
-  /** The field of the run's status that lists the stages of all chains, if there are any. */
   public static final String FIELD = "stages";
 
-  /** The stages among the extras of a status. */
   public static List<StageStatus> in(Map<String, Object> extras) {
     return Extras.get(extras, FIELD, StageStatus[].class).map(List::of).orElse(List.of());
   }

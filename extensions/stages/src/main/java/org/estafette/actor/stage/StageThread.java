@@ -25,7 +25,6 @@ final class StageThread extends Thread {
     /** A packet was not what the chain's protocol allows, so the stage was closed. */
     void broken(ChainPlan plan, String why);
 
-    /** The thread has ended. */
     void failed(Throwable cause);
   }
 

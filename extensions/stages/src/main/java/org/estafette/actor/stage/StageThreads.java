@@ -17,7 +17,6 @@ public final class StageThreads {
     thread.start();
   }
 
-  /** Whether one of them is loading its layers. */
   public boolean loading() {
     return running.stream().anyMatch(StageThread::loading);
   }

@@ -43,7 +43,6 @@ public final class DecoderStages {
     this.parameters = decoder.layout();
   }
 
-  /** The number of blocks. */
   public int layers() {
     return config.layers();
   }

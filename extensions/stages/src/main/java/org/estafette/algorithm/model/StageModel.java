@@ -40,7 +40,7 @@ public final class StageModel implements AutoCloseable {
     final DecoderPasses passes;
     final DecoderPasses.Ends ends;
 
-    /** Of the forward pass whose activations are kept. */
+    /** The shape of the forward pass whose activations are kept. */
     @Nullable PassShape shape;
 
     Slot(DecoderPasses passes) {

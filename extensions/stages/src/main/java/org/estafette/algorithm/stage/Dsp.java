@@ -43,7 +43,6 @@ public record Dsp(int queue) implements Schedule {
     return false;
   }
 
-  /** {@code stages.schedule = "dsp"}. */
   @AutoService(ScheduleProvider.class)
   public static final class Provider implements ScheduleProvider {
     @Override

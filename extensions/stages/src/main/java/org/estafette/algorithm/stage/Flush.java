@@ -33,7 +33,6 @@ public record Flush() implements Schedule {
     return true;
   }
 
-  /** {@code stages.schedule = "flush"}. */
   @AutoService(ScheduleProvider.class)
   public static final class Provider implements ScheduleProvider {
     @Override

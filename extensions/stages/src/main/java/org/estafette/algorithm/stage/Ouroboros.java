@@ -43,7 +43,6 @@ public record Ouroboros() implements Schedule {
     return true;
   }
 
-  /** {@code stages.schedule = "ouroboros"}. */
   @AutoService(ScheduleProvider.class)
   public static final class Provider implements ScheduleProvider {
     @Override

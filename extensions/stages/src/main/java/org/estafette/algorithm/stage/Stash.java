@@ -36,7 +36,6 @@ public record Stash(int queue) implements Schedule {
     return false;
   }
 
-  /** {@code stages.schedule = "stash"}. */
   @AutoService(ScheduleProvider.class)
   public static final class Provider implements ScheduleProvider {
     @Override

@@ -18,7 +18,6 @@ final class OwnStages implements AutoCloseable {
   private final StageThreads threads = new StageThreads();
   private final List<StageParts> opened = new CopyOnWriteArrayList<>();
 
-  /** Spawns and watches their actors. */
   void start(ActorContext<?> context, RunParts run, LocalStages local, TensorPort port) {
     for (int i = 0; i < local.count(); i++) {
       opened.add(ConfiguredStages.of(run).newHost(local, i));

@@ -59,7 +59,7 @@ public final class StageRuns implements RunExtension, DividedWorkers.Provider {
         : Optional.of(new SimulatedChains(parts, chains, leases, notes));
   }
 
-  /** It validates, and the stages make the trainers. */
+  /** This engine only validates; the stages make the trainers. */
   @Override
   public Optional<Engine> engine(Engine.Setup setup) {
     return setup.plan().engine().dividesModel()

@@ -5,7 +5,6 @@ import org.estafette.algorithm.stage.chain.Operation;
 /** How long the stages of a chain compute, in virtual seconds. A pure function. */
 @FunctionalInterface
 public interface OperationTime {
-  /** Computing takes no time. */
   OperationTime NONE = (stage, operation) -> 0;
 
   /** Seconds that a stage, counted from 0, needs for an operation. */

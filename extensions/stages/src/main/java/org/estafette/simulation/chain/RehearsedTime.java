@@ -69,7 +69,7 @@ public final class RehearsedTime implements DividedTime, AutoCloseable {
     return earlierBusy.length;
   }
 
-  /** On the first batches of the first shard. */
+  /** Measures the round on the first batches of the first shard. */
   @Override
   public double seconds(long round, int steps) {
     return seconds(round, new TrainOrder(steps, 0, 0, 0, 1), 0, 1);

@@ -31,7 +31,6 @@ public final class VirtualChain implements ChainLink {
   /** The driver's number among the ends of {@link Links}, where the stages count from 0. */
   public static final int DRIVER = -1;
 
-  /** Creates the stages of a chain. */
   @FunctionalInterface
   public interface Stages {
     /** The stage at that place, from 0, which sends through {@code sender}. */
@@ -126,7 +125,6 @@ public final class VirtualChain implements ChainLink {
     members.get(stage).slowdowns.add(from, until, factor);
   }
 
-  /** The number of payloads that have not been closed. */
   public int outstanding() {
     return pools.values().stream().mapToInt(VectorPool::outstanding).sum();
   }
@@ -196,7 +194,6 @@ public final class VirtualChain implements ChainLink {
     members.clear();
   }
 
-  /** A stage with its machine. */
   private final class Member implements PacketSender {
     private final int index;
     private final Deque<Received> inbox = new ArrayDeque<>();

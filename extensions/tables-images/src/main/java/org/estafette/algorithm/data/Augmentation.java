@@ -11,7 +11,6 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param shift maximum shift in pixels; 0 for none
  */
 public record Augmentation(boolean flip, int shift) {
-  /** No augmentation. */
   public static final Augmentation NONE = new Augmentation(false, 0);
 
   /** The standard augmentation for CIFAR-10. */

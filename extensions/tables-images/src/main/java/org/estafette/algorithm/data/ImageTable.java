@@ -27,7 +27,6 @@ public record ImageTable(ImageForm form, byte[] pixels, int[] labels) {
     }
   }
 
-  /** Number of images. */
   public int rows() {
     return labels.length;
   }

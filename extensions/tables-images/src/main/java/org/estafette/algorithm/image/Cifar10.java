@@ -11,7 +11,6 @@ import org.estafette.algorithm.data.ImageTable;
  * then green, then blue.
  */
 public final class Cifar10 {
-  /** Size of the images. */
   public static final ImageForm FORM = new ImageForm(32, 32, 3);
 
   /** Classes, airplane to truck. */

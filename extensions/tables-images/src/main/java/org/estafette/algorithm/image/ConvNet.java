@@ -329,7 +329,6 @@ public final class ConvNet implements Classifier, InputGradients {
     workspace.close();
   }
 
-  /** The slices of one flat vector. */
   private final class Tensors {
     final DeviceVector source;
     final DeviceVector[] conv = new DeviceVector[config.blocks()];
@@ -350,7 +349,6 @@ public final class ConvNet implements Classifier, InputGradients {
     }
   }
 
-  /** {@code model.kind = "convnet"}. */
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
     private static final Option<List<Integer>> CHANNELS =

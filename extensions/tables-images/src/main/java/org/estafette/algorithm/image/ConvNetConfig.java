@@ -54,7 +54,6 @@ public record ConvNetConfig(ImageForm form, List<Integer> channels, int groups, 
     }
   }
 
-  /** Number of blocks. */
   int blocks() {
     return channels.size();
   }

@@ -142,7 +142,6 @@ public record ImageTask(
     }
   }
 
-  /** {@code data.kind = "images"}. */
   @AutoService(DatasetProvider.class)
   public static final class Provider implements RowProvider {
     private static final Option<Integer> SIDE =

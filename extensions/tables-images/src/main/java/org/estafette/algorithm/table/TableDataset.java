@@ -95,7 +95,6 @@ public final class TableDataset implements StoredRows, IndexedDataset {
     return filled;
   }
 
-  /** The columns of the whole run. */
   public TableSchema schema() {
     return schema;
   }

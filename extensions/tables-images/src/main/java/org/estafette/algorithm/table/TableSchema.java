@@ -41,17 +41,14 @@ public final class TableSchema {
       }
     }
 
-    /** A column of numbers. */
     public static Column numeric(String name, double mean, double deviation) {
       return new Column(name, List.of(), mean, deviation);
     }
 
-    /** A column of categories. */
     public static Column categorical(String name, List<String> categories) {
       return new Column(name, categories, 0, 1);
     }
 
-    /** Whether it holds numbers, and not categories. */
     public boolean isNumeric() {
       return categories.isEmpty();
     }
@@ -68,7 +65,6 @@ public final class TableSchema {
    * @param columns their numbers in {@link TableSchema#columns}, which need not be consecutive
    */
   public record Modality(String name, List<Integer> columns) {
-    /** Copies the columns. */
     public Modality {
       columns = List.copyOf(columns);
     }
@@ -176,7 +172,6 @@ public final class TableSchema {
     return modalities;
   }
 
-  /** The values of the label. */
   public List<String> classes() {
     return classes;
   }

@@ -27,12 +27,10 @@ public record ConvolutionShape(int images, Windows windows, int filters) {
     return (long) images * windows.count();
   }
 
-  /** Elements of the input. */
   public long inSize() {
     return (long) images * windows.imageSize();
   }
 
-  /** Elements of the output. */
   public long outSize() {
     return rows() * filters;
   }

@@ -42,7 +42,6 @@ public final class CpuImageOps implements ImageOps {
     this.kernels = new ParallelImageKernels(kernels);
   }
 
-  /** Offers them to the CPU's device. */
   @AutoService(CpuOperations.class)
   public static final class Provider implements CpuOperations {
     @Override

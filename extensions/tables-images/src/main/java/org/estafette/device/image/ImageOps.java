@@ -13,7 +13,6 @@ import org.estafette.kernel.image.Windows;
  * channel × row × column.
  */
 public interface ImageOps {
-  /** The operations of that device. */
   static ImageOps of(Device device) {
     return device
         .operations(ImageOps.class)
@@ -43,7 +42,6 @@ public interface ImageOps {
       DeviceVector scratch,
       ConvolutionShape shape);
 
-  /** Gradient of {@link #convolution} with respect to its weight: dWeight += …. */
   void convolutionWeightGradient(
       DeviceVector dWeight,
       DeviceVector dOut,

@@ -104,7 +104,6 @@ public final class TableRules implements RuleProvider {
     return isTable(run) && sites(run) > 0;
   }
 
-  /** The number of other sites. */
   private static int sites(Draft run) {
     return run.values().texts("data.table.sites").size();
   }

@@ -27,7 +27,6 @@ import org.estafette.training.feed.Datasets;
  */
 @AutoService({DataExtension.class, FilesSection.Secrecy.class})
 public final class TableSettings implements DataExtension, FilesSection.Secrecy {
-  /** The key that holds them. */
   static final String SCHEMA = "data.table.schema";
 
   /** The keys from which they were made, and which do nothing afterwards. */

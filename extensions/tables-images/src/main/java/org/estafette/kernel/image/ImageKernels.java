@@ -16,7 +16,6 @@ public interface ImageKernels {
     return RowKernels.best().equals(RowKernels.scalar()) ? scalar() : new ImageKernelsVector();
   }
 
-  /** The scalar reference implementation. */
   static ImageKernels scalar() {
     return new ImageKernelsScalar();
   }

@@ -545,7 +545,6 @@ final class ImageKernelsVector implements ImageKernels {
     }
   }
 
-  /** The operation to apply to each window. */
   private enum Pooling {
     MAX,
     MAX_BACKWARD,

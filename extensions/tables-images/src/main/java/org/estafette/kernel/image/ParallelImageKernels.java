@@ -9,7 +9,6 @@ import org.estafette.kernel.KernelCall;
 public final class ParallelImageKernels implements ImageKernels {
   private final ImageKernels kernels;
 
-  /** Shares the work of these kernels. */
   public ParallelImageKernels(ImageKernels kernels) {
     this.kernels = kernels;
   }

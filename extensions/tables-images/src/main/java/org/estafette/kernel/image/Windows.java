@@ -73,12 +73,10 @@ public record Windows(
     return new Windows(height, width, channels, size, size, size, 0);
   }
 
-  /** Number of windows vertically. */
   public int outHeight() {
     return (height + 2 * padding - windowHeight) / stride + 1;
   }
 
-  /** Number of windows horizontally. */
   public int outWidth() {
     return (width + 2 * padding - windowWidth) / stride + 1;
   }
@@ -88,12 +86,10 @@ public record Windows(
     return outHeight() * outWidth();
   }
 
-  /** Elements of an image. */
   public int imageSize() {
     return height * width * channels;
   }
 
-  /** Elements of a window. */
   public int windowSize() {
     return windowHeight * windowWidth * channels;
   }
@@ -103,12 +99,10 @@ public record Windows(
     return windowHeight == 1 && windowWidth == 1 && stride == 1 && padding == 0;
   }
 
-  /** Elements of a pooling operation's input. */
   public long inSize(int images) {
     return (long) images * imageSize();
   }
 
-  /** Elements of a pooling operation's output. */
   public long outSize(int images) {
     return (long) images * count() * channels;
   }

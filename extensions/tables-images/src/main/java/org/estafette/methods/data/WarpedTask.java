@@ -143,7 +143,6 @@ public record WarpedTask(int rows, long dataSeed) {
     }
   }
 
-  /** {@code data.kind = "warped"}. */
   @AutoService(DatasetProvider.class)
   public static final class Provider implements RowProvider {
     private static final Option<Integer> ROWS =

@@ -27,7 +27,6 @@ public record Flow(List<FlowLayer> layers) {
     return layers.getFirst().width();
   }
 
-  /** The flow with buffers for one thread. */
   public FlowLayer.Pass newPass() {
     FlowLayer.Pass[] passes =
         layers.stream().map(FlowLayer::newPass).toArray(FlowLayer.Pass[]::new);

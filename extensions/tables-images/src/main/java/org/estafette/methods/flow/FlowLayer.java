@@ -5,7 +5,6 @@ public interface FlowLayer {
   /** The features of a row, D. */
   int width();
 
-  /** The layer with buffers for one thread. */
   Pass newPass();
 
   /** Maps one row at a time, in place, and allocates nothing. */

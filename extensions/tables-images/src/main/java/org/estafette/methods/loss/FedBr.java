@@ -346,7 +346,6 @@ public final class FedBr extends LossModel {
     super.close();
   }
 
-  /** {@code loss.kind = "fedbr"}. */
   @AutoService(LossProvider.class)
   public static final class Provider implements LossProvider {
     private static final Options D = Options.DEFAULT;

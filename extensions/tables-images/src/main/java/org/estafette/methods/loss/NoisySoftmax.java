@@ -38,7 +38,6 @@ public final class NoisySoftmax extends LossModel {
   private long step;
   private double sum;
 
-  /** The source of ξ. */
   @FunctionalInterface
   public interface Draws {
     /** The number for a row of the batch that a shard has at that step. */
@@ -142,7 +141,6 @@ public final class NoisySoftmax extends LossModel {
     }
   }
 
-  /** {@code loss.kind = "noisy-softmax"}. */
   @AutoService(LossProvider.class)
   public static final class Provider implements LossProvider {
     private static final Option<Double> ALPHA =

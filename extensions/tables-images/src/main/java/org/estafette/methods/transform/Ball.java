@@ -2,9 +2,9 @@ package org.estafette.methods.transform;
 
 /** The norm that limits the perturbation δ of one row. */
 public enum Ball {
-  /** Its length. */
+  /** Bounds the Euclidean norm. */
   L2,
-  /** Its largest element. */
+  /** Bounds the largest element. */
   LINF;
 
   /** Moves δ to the nearest point whose norm is at most ε. */

@@ -31,7 +31,6 @@ public final class LatentPerturbation implements DataTransform {
    * @param rate the norm of one step
    */
   public record Plan(Ball ball, double epsilon, int steps, double rate) {
-    /** A random δ. */
     public static Plan random(Ball ball, double epsilon) {
       return new Plan(ball, epsilon, 0, 0);
     }

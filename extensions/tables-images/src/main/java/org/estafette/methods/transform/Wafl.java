@@ -86,7 +86,6 @@ public final class Wafl implements DataTransform {
     }
   }
 
-  /** Provides {@code wafl}. */
   @AutoService(DataTransformProvider.class)
   public static final class Provider implements DataTransformProvider {
     private static final Option<Double> GAMMA =

@@ -504,12 +504,10 @@ public final class ChatData implements AutoCloseable {
     return encode(longest).stream().map(record -> record.sides().getFirst()).toList();
   }
 
-  /** Whether any record of a sample is a chat with an answer. */
   public boolean hasAnswers() throws UnreadableDataException {
     return sample().stream().anyMatch(reader::isAnswered);
   }
 
-  /** Whether all records of a sample can be read. */
   public boolean isReadable() throws UnreadableDataException {
     return sample().stream().allMatch(reader::isReadable);
   }

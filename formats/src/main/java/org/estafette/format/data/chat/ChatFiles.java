@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the files of a corpus as records of chats. */
 final class ChatFiles {
-  /** Receives records. */
   @FunctionalInterface
   interface Sink {
     /** Returns whether more are wanted. */

@@ -12,7 +12,6 @@ sealed interface ChatLimit {
   /** Whether the next record is kept. */
   boolean keeps(RawRecord record);
 
-  /** Whether no later record is kept. */
   boolean isReached();
 
   /** A line for the user, if records were left out. */
@@ -44,7 +43,6 @@ sealed interface ChatLimit {
     return record.values().toString().length();
   }
 
-  /** See {@link #first}. */
   final class First implements ChatLimit {
     private final long limit;
     private long bytes;
@@ -71,7 +69,6 @@ sealed interface ChatLimit {
     }
   }
 
-  /** See {@link #spread}. */
   final class Spread implements ChatLimit {
     private final HashSample sample;
     private long records;

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Notes which file each record of chats comes from, and describes the examples by content. */
 final class ChatTrace {
-  /** A file with its tokens so far. */
   private static final class Source {
     final long bytes;
     long training;

@@ -75,7 +75,6 @@ final class ColumnType {
     this.cells = cells;
   }
 
-  /** Takes note of a value. */
   void add(@Nullable Object value) {
     if (value == null || isMissingCell(value)) {
       hasMissingCells |= cells;
@@ -152,7 +151,6 @@ final class ColumnType {
     }
   }
 
-  /** Whether {@link #convert} changes any value. */
   boolean converts() {
     return cells
         ? hasMissingCells || kind != Kind.OTHER

@@ -34,7 +34,6 @@ final class Columns {
     this.inferred = inferred;
   }
 
-  /** Takes note of a record's columns. */
   void add(RawRecord record) {
     names.addAll(record.columns().keySet());
     record

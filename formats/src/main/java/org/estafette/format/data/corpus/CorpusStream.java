@@ -59,7 +59,6 @@ public final class CorpusStream implements AutoCloseable {
   /** Shards tend to be alike, so a few notices stand for all. */
   private static final int MAX_CSV_NOTICES = 4;
 
-  /** Reads the records of a file. */
   @FunctionalInterface
   public interface RecordReader {
     boolean read(Records records) throws IOException;
@@ -134,7 +133,6 @@ public final class CorpusStream implements AutoCloseable {
     this.notices = new ArrayList<>(notices);
   }
 
-  /** Lists the files to read. */
   static CorpusStream open(Path path, FileOptions options) throws UnreadableDataException {
     if (Files.isDirectory(path)) {
       FolderScanner folder = FolderScanner.of(path, options);
@@ -238,7 +236,6 @@ public final class CorpusStream implements AutoCloseable {
     return unsampledSize;
   }
 
-  /** The size of the files that are read. */
   public long sampledSize() {
     return toRead().stream().mapToLong(DocumentCandidate::size).sum();
   }
@@ -247,7 +244,6 @@ public final class CorpusStream implements AutoCloseable {
     return sampled == null ? files : sampled;
   }
 
-  /** The file of the document that is being read. */
   public DocumentCandidate currentFile() {
     return Objects.requireNonNull(current);
   }
@@ -322,12 +318,10 @@ public final class CorpusStream implements AutoCloseable {
     return all.toString();
   }
 
-  /** Reads all documents, from the beginning. */
   public void read(StreamedDocument.Sink sink) throws UnreadableDataException {
     read(toRead(), sink);
   }
 
-  /** Reads the documents of these {@link #files}, in their order. */
   public void read(List<DocumentCandidate> some, StreamedDocument.Sink sink)
       throws UnreadableDataException {
     read = 0;
@@ -359,7 +353,6 @@ public final class CorpusStream implements AutoCloseable {
     return binaryFiles > 0;
   }
 
-  /** The records that the last read has skipped. */
   public long recordsWithoutText() {
     return recordsWithoutText;
   }
@@ -571,7 +564,6 @@ public final class CorpusStream implements AutoCloseable {
     return DataFile.unpacked(() -> counted(file.stream().open()), formats != null);
   }
 
-  /** A file's name in messages. */
   public String label(DocumentCandidate file) {
     if (piece != null) {
       return piece.label();

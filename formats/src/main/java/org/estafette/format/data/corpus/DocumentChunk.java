@@ -20,7 +20,6 @@ record DocumentChunk(
     DocumentCandidate file, String source, long key, long offset, byte[] text, boolean last) {
   public static final int BYTES = 1 << 20;
 
-  /** Receives the chunks of all documents in their order. */
   @FunctionalInterface
   public interface Sink {
     void accept(DocumentChunk chunk) throws UnreadableDataException;

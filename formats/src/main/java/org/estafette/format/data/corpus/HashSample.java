@@ -9,7 +9,6 @@ import java.util.Arrays;
  * their order does not matter.
  */
 public final class HashSample {
-  /** What becomes of an item. */
   public enum Use {
     VALIDATION,
     TRAINING,
@@ -86,7 +85,6 @@ public final class HashSample {
     return sum;
   }
 
-  /** The use of an item, after {@link #choose}. */
   public Use of(long hash) {
     return uses[range(hash)];
   }

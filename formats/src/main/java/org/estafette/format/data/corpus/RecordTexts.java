@@ -17,10 +17,6 @@ final class RecordTexts {
   /** Thrown if no record has the text field. */
   private @Nullable UnreadableDataException missing;
 
-  /**
-   * @param file for messages
-   * @param field name of the text field
-   */
   RecordTexts(String file, String field) {
     this.file = file;
     this.field = field;

@@ -97,7 +97,6 @@ public final class SkippedData {
     }
   }
 
-  /** Whether the text among some files has fewer bytes than this. */
   public static boolean hasLessText(List<DocumentCandidate> files, long bytes) {
     long text = 0;
     for (DocumentCandidate file : largestFirst(files)) {
@@ -143,7 +142,6 @@ public final class SkippedData {
         .toList();
   }
 
-  /** Whether the name is that of a picture, a sound or a compiled program. */
   public static boolean isMediaOrProgram(String name) {
     return MEDIA_AND_PROGRAMS.contains(DataFile.extension(name));
   }

@@ -36,7 +36,6 @@ public record StreamedDocument(String source, long key, long size, Pieces pieces
     boolean accept(byte[] piece) throws UnreadableDataException;
   }
 
-  /** Receives documents. */
   @FunctionalInterface
   public interface Sink {
     /**
@@ -50,7 +49,6 @@ public record StreamedDocument(String source, long key, long size, Pieces pieces
     return of(source, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A document that is in memory. */
   static StreamedDocument of(String source, byte[] text) {
     TextKey key = new TextKey();
     key.add(text);

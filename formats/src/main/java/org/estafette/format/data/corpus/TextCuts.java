@@ -45,7 +45,7 @@ public final class TextCuts {
     return at;
   }
 
-  /** Where the white space at their end begins. */
+  /** The index at which the trailing white space of the first {@code length} bytes begins. */
   public static int textEnd(byte[] text, int length) {
     int at = length;
     while (at > 0 && isSpace(text[at - 1])) {

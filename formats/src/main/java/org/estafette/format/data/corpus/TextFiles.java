@@ -31,7 +31,6 @@ public final class TextFiles implements AutoCloseable {
     this.notices = notices;
   }
 
-  /** Lists the files and decides what they are for. */
   public static TextFiles open(Path path, FileOptions options, SplitUse use)
       throws UnreadableDataException {
     CorpusStream all = CorpusStream.open(path, options);

@@ -173,7 +173,6 @@ public final class TextRequest {
         : Path.of(name.hub().repository() + "@");
   }
 
-  /** What the splits of the data are needed for. */
   public static SplitUse use(DatasetRequest request, @Nullable Path heldOut) {
     if (request.measuring()) {
       return SplitUse.MEASURING;

@@ -67,7 +67,6 @@ public final class TextSources implements AutoCloseable {
     return data.stream().map(TextFiles::main).toList();
   }
 
-  /** That of the first path. */
   public CorpusStream main() {
     return data.getFirst().main();
   }
@@ -96,12 +95,10 @@ public final class TextSources implements AutoCloseable {
     return heldOut == null && data.size() == 1 && data.getFirst().isPlain();
   }
 
-  /** See {@link CorpusStream#sample}. */
   public void sample(long bytes) {
     parts(0).forEach(part -> part.corpus().sample(bytes));
   }
 
-  /** See {@link CorpusStream#versions}. */
   public String versions() throws IOException {
     StringBuilder all = new StringBuilder();
     for (Part part : parts(0)) {
@@ -117,7 +114,6 @@ public final class TextSources implements AutoCloseable {
         + String.join("\n\n", parts(0).stream().map(part -> part.corpus().identity()).toList());
   }
 
-  /** Lines that say which file is what. */
   public List<Notice> notices() {
     List<Notice> lines = new ArrayList<>();
     for (TextFiles files : data) {

@@ -120,7 +120,6 @@ final class ArrowColumn {
     return type != Type.NONE;
   }
 
-  /** As {@link Records#decodeJson}. */
   void decodeJson() {
     for (int i = 0; i < field.customMetadataLength(); i++) {
       KeyValue entry = field.customMetadata(i);

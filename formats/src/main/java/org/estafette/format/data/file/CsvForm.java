@@ -58,7 +58,7 @@ public record CsvForm(int above, String title, char separator, boolean padded, b
   /** The header is looked for in this many lines. */
   private static final int TOP = 30;
 
-  /** Padding is looked for in this many. */
+  /** Spaces around cells are looked for in this many lines. */
   private static final int SAMPLE = 200;
 
   /** A first line with which Excel is told the separator. */

@@ -138,7 +138,6 @@ public final class CsvRecords implements Records {
     return false;
   }
 
-  /** The cells of the current row. */
   public List<String> cells() {
     return row;
   }
@@ -180,7 +179,6 @@ public final class CsvRecords implements Records {
     return columns;
   }
 
-  /** The line on which the current row begins. */
   public int line() {
     return line;
   }

@@ -32,7 +32,6 @@ public enum DataFile {
   /** Allows the windows of {@code zstd --long=31}, with which large corpora are packed. */
   private static final int ZSTD_WINDOW_BITS = 31;
 
-  /** The format that a name stands for. */
   public static DataFile named(String name) {
     return switch (extension(name)) {
       case "json", "jsonl", "ndjson", "jsonlines" -> JSON_RECORDS;
@@ -57,7 +56,6 @@ public enum DataFile {
     return lower.endsWith(".gz") || lower.endsWith(".zst") || lower.endsWith(".zstd");
   }
 
-  /** Whether files of this format can also be read as plain text. */
   public boolean isText() {
     return this != PARQUET && this != ARROW;
   }

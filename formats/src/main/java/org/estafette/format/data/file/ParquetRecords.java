@@ -136,7 +136,6 @@ public final class ParquetRecords implements Records {
     }
   }
 
-  /** Opens a file to read all of its columns. */
   public static ParquetRecords openAll(Path file) throws IOException {
     try (ParquetRecords probe = open(file, Set.of(), true, _ -> {})) {
       return open(file, Set.copyOf(probe.fields()), true, _ -> {});

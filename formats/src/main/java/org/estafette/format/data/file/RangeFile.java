@@ -120,7 +120,7 @@ public record RangeFile(String name, long size, long changed, DataFile format, R
       private InputStream chunk = InputStream.nullInputStream();
       private long next;
 
-      /** Of the last read. */
+      /** The failure of the last read, if it failed. */
       private @Nullable Outage failure;
 
       private InputStream chunk() throws IOException {

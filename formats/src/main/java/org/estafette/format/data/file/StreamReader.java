@@ -16,7 +16,6 @@ public final class StreamReader {
     InputStream open() throws IOException;
   }
 
-  /** Reads up to {@code size} bytes. */
   public static byte[] read(String file, int size, Opener opener) throws UnreadableDataException {
     byte[] bytes = new byte[size];
     int read = 0;

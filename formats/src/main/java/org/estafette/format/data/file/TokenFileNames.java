@@ -14,7 +14,6 @@ public final class TokenFileNames {
 
   private TokenFileNames() {}
 
-  /** Whether the name is that of a token file. */
   public static boolean isNamed(String name) {
     return name.endsWith(".bin") || name.endsWith(".ds") || name.endsWith(".npy");
   }

@@ -39,7 +39,6 @@ public final class UnreadableDataException extends IOException {
         : new UnreadableDataException(file, place, reason(cause), cause);
   }
 
-  /** For a table that has none of the wanted columns. */
   static UnreadableDataException noColumn(String file, Set<String> wanted, List<String> columns) {
     return new UnreadableDataException(
         file,

@@ -61,7 +61,6 @@ public record DataSetName(HubName hub, List<String> choice) {
     }
   }
 
-  /** The same data at another revision. */
   public DataSetName at(String revision) {
     return new DataSetName(hub.at(revision), choice);
   }

@@ -49,7 +49,6 @@ public final class FolderLayout {
           "xlsx",
           "zip");
 
-  /** What a file holds. */
   private enum Content {
     /** Records, or what its name promises to be records. */
     RECORDS,
@@ -67,7 +66,7 @@ public final class FolderLayout {
 
   private final List<DocumentCandidate> all;
 
-  /** Those that may be data. */
+  /** The files that may be data. */
   private final List<DocumentCandidate> files;
 
   private final Map<String, Content> contents = new HashMap<>();
@@ -89,7 +88,6 @@ public final class FolderLayout {
                 || hasSplitsOfText());
   }
 
-  /** How a file is to be read. */
   public DataFile format(DocumentCandidate file) {
     boolean records =
         dataSet
@@ -98,7 +96,6 @@ public final class FolderLayout {
     return records ? DataFile.named(file.name()) : DataFile.TEXT;
   }
 
-  /** What the files are for. */
   public SplitFiles splits() {
     List<String> names = DocumentCandidate.names(all);
     if (!dataSet) {

@@ -52,7 +52,6 @@ public final class FolderScanner extends SimpleFileVisitor<Path> {
     return new FolderScanner(root, links, excluded, false).walk();
   }
 
-  /** Lists the files that these options read. */
   public static FolderScanner of(Path root, FileOptions options) throws UnreadableDataException {
     return new FolderScanner(root, true, options.excluded(), options.skipsRuns()).walk();
   }

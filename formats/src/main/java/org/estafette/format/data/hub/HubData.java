@@ -145,7 +145,7 @@ public final class HubData {
         : new UnreadableDataException(name.toString(), 0, reason, cause);
   }
 
-  /** The Hub's client speaks of models, and begins with the name. */
+  /** Adapts a message of the Hub's client, which speaks of models and begins with the name. */
   public static String reason(DataSetName name, IOException failure) {
     return VisibleText.of(
         UnreadableDataException.reason(failure)

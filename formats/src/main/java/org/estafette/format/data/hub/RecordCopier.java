@@ -56,7 +56,6 @@ final class RecordCopier {
     this.out = out;
   }
 
-  /** How the name of a file's copy must end. */
   static String ending(String file) {
     return switch (DataFile.named(file)) {
       case TEXT -> ".txt";

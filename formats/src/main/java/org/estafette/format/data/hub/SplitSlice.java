@@ -12,7 +12,6 @@ import org.estafette.format.ModelFileException;
  * train[:1000]}, {@code train[-10%:]}. Negative bounds count from the end.
  */
 record SplitSlice(String split, long from, long to, Unit unit) {
-  /** What the bounds count. */
   enum Unit {
     RECORDS,
     PERCENT,
@@ -66,7 +65,6 @@ record SplitSlice(String split, long from, long to, Unit unit) {
     return from == 0 && to == END;
   }
 
-  /** Whether the bounds depend on the number of records in the split. */
   boolean needsCount() {
     return unit != Unit.RECORDS || from < 0 || to < 0;
   }

@@ -60,10 +60,8 @@ final class BlockCache {
   /** Blocks that were expected here and read elsewhere are forgotten beyond this number. */
   private static final int REMEMBERED = 1024;
 
-  /** A block of a source. */
   record Id(int source, int block) {}
 
-  /** Where blocks come from. */
   interface Origin {
     /** Equal for blocks with the same tokens. */
     String key(Id id);

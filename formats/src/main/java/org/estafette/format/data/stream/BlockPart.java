@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 record BlockPart(String block, int number) {
   static final int BYTES = 1 << 20;
 
-  /** A name has this, the part's number, and the end of the block's name. */
+  /** A part's name is this prefix, the part's number, and the end of the block's name. */
   private static final String PREFIX =
       KnownDigests.ofLines(List.of("a part of a block")).substring(0, 40);
 
   private static final int BLOCK_AT = PREFIX.length() + 8;
 
-  /** The part that has a byte of a block. */
+  /** The part that contains the byte at this offset of a block. */
   static BlockPart at(String block, long offset) {
     return new BlockPart(block, (int) (offset / BYTES));
   }
 
-  /** Null if the name is that of no part. */
+  /** Parses a part's name; null if it is not one. */
   static @Nullable BlockPart named(String name) {
     return name.startsWith(PREFIX) && name.matches("[0-9a-f]{64}")
         ? new BlockPart(
@@ -42,7 +42,7 @@ record BlockPart(String block, int number) {
     return PREFIX + HexFormat.of().toHexDigits(number) + block.substring(BLOCK_AT);
   }
 
-  /** Where it ends in the block, unless that ends before. */
+  /** The offset in the block at which this part ends; the last part may end earlier. */
   long end() {
     return (number + 1L) * BYTES;
   }

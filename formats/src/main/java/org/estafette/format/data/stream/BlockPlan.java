@@ -26,7 +26,6 @@ final class BlockPlan {
   /** The files of a chain. More would mix better, but cost a reader that begins in its middle. */
   private static final int LANES = 4;
 
-  /** A piece, by its file and its number in that. */
   record Piece(int file, int number) {}
 
   private final Pieces pieces;
@@ -37,7 +36,7 @@ final class BlockPlan {
   /** The files whose pieces are scattered over the blocks. */
   private final int[] scattered;
 
-  /** As {@link #before}, for those alone. */
+  /** As {@link #before}, but counting only the scattered files. */
   private final int[] scatteredBefore;
 
   /** The other files, shuffled. */
@@ -143,12 +142,11 @@ final class BlockPlan {
     return new Piece(scattered[file], index - scatteredBefore[file]);
   }
 
-  /** About the bytes of a piece. */
+  /** The approximate size of a piece in bytes. */
   long bytes(Piece piece) {
     return pieces.files().get(piece.file()).size() / pieces.count(piece.file());
   }
 
-  /** The pieces of all files. */
   int pieces() {
     return before[before.length - 1];
   }
@@ -189,7 +187,7 @@ final class BlockPlan {
     return all;
   }
 
-  /** About the bytes of a block's pieces. */
+  /** The approximate size of a block's pieces in bytes. */
   long bytes(int block) {
     return of(block).stream().mapToLong(this::bytes).sum();
   }

@@ -40,7 +40,6 @@ public final class CorpusFaults {
    */
   public record State(String leftOut, String repeated, String json) {}
 
-  /** Damage in one of the run's sources. */
   record Found(int source, Damage damage) {}
 
   private record Amount(long count, long bytes) {
@@ -51,7 +50,7 @@ public final class CorpusFaults {
 
   private record NamedFile(String name, String place, Map<Damage.Kind, Amount> lost) {}
 
-  /** The bits are by source. */
+  /** The saved state; {@code pieces} and {@code files} have a bit set for each source. */
   private record Saved(
       Map<String, byte[]> pieces,
       Map<String, byte[]> files,
@@ -132,7 +131,6 @@ public final class CorpusFaults {
     return VisibleText.of(index.sources().get(source).name());
   }
 
-  /** Counts tokens that are used again. */
   void repeat(int source, long tokens) {
     boolean first;
     boolean due;

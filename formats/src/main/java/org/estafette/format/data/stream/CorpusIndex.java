@@ -54,7 +54,7 @@ record CorpusIndex(
     return NAME.substring(0, PREFIX) + hex.toHexDigits(id.source()) + hex.toHexDigits(id.block());
   }
 
-  /** Null if the name is that of none of its blocks. */
+  /** The block with this name; null if the corpus has none. */
   BlockCache.@Nullable Id block(String name) {
     if (!name.startsWith(NAME.substring(0, PREFIX)) || !name.matches("[0-9a-f]{64}")) {
       return null;
@@ -69,7 +69,6 @@ record CorpusIndex(
         : null;
   }
 
-  /** See {@link CorpusBlocks#continues}. */
   boolean continues(int source, int block) {
     // With the first block on its own, the seed decides which chain a run begins with.
     return block > 1

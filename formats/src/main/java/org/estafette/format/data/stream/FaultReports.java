@@ -93,7 +93,6 @@ final class FaultReports {
         bytes);
   }
 
-  /** Reports damage in the files for training. */
   synchronized void damage(int source, Damage damage) {
     waiting.add(
         name(
@@ -149,7 +148,7 @@ final class FaultReports {
     return waiting.isEmpty();
   }
 
-  /** Null if there is none, which ends the sender. */
+  /** The next report to send; null if there is none, which ends the sending thread. */
   private synchronized @Nullable String next() {
     if (waiting.isEmpty()) {
       repeated.forEach((source, tokens) -> waiting.add(name(REPEATS, 0, source, 0, 0, tokens, 0)));

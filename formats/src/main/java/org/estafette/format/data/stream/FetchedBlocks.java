@@ -67,7 +67,6 @@ final class FetchedBlocks {
     }
   }
 
-  /** One block on its way. */
   private final class Arrival {
     private final String name;
     private final OutputStream out;

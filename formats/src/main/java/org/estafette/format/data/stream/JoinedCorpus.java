@@ -27,7 +27,7 @@ final class JoinedCorpus implements BlockCache.Origin, TracedData {
   private final int width;
   private final FetchedBlocks fetched;
 
-  /** By source. */
+  /** The copies, indexed by source. */
   private final List<CorpusCopy> copies = new ArrayList<>();
 
   /**

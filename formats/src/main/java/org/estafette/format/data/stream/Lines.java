@@ -21,7 +21,7 @@ record Lines(byte[] text, Damage.Unit unit, long first, @Nullable Fault fault) {
    */
   record Fault(String reason, long at, long lost) {}
 
-  /** Of a range of a file. */
+  /** The lines in a range of a file, which begins at {@code offset}. */
   static Lines from(long offset, byte[] text) {
     return offset == 0
         ? new Lines(text, Damage.Unit.LINE, 1, null)

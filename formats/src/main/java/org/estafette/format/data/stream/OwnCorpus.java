@@ -143,7 +143,6 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
     return sources.get(source).plan();
   }
 
-  /** What {@link #index} has found. */
   List<CorpusFaults.Found> damage() {
     return damage;
   }

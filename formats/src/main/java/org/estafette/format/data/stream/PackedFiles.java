@@ -40,7 +40,7 @@ final class PackedFiles {
   private final Consumer<Notice> notices;
   private final Map<Integer, Lock> locks = new ConcurrentHashMap<>();
 
-  /** The longest unused comes first. */
+  /** The unpacker that has been unused for longest comes first. */
   private final List<Paused> paused = new ArrayList<>();
 
   /** A block that an outage has interrupted needs these again, and no unpacker can go back. */

@@ -62,7 +62,6 @@ public final class ParquetRanges {
     this.keptBytes = keptBytes;
   }
 
-  /** The row groups of a file. */
   List<RowGroup> groups(RangeFile file) throws UnreadableDataException {
     try (ParquetFileReader reader = ParquetFileReader.open(whole(file))) {
       return reader.getFileMetaData().rowGroups();

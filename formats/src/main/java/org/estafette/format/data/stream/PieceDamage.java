@@ -16,7 +16,6 @@ final class PieceDamage {
   private double share;
   private @Nullable UnreadableDataException failure;
 
-  /** See {@link Damage} for the numbers. */
   PieceDamage(int piece, int file, String name) {
     this.piece = piece;
     this.file = file;

@@ -8,7 +8,6 @@ import org.estafette.format.data.file.RangeFile;
 
 /** Cuts the files of a corpus into pieces that can be read on their own. Thread-safe. */
 interface Pieces {
-  /** Receives tokens. */
   @FunctionalInterface
   interface Sink {
     /**

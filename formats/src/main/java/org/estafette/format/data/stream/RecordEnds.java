@@ -11,7 +11,9 @@ interface RecordEnds {
   /** Whether a record ends with this byte. Each byte is shown once, and may be changed. */
   boolean ends(byte[] bytes, int at);
 
-  /** For a file with this beginning, which is in ISO 8859-1. */
+  /**
+   * @param head the beginning of the file, decoded as ISO 8859-1
+   */
   static RecordEnds of(DataFile format, String head) {
     if (format == DataFile.CSV) {
       String header = head.lines().findFirst().orElse("");

@@ -30,7 +30,6 @@ final class SourceBlocks {
   /** Files that lose this share are refused, even if some of their pieces are sound. */
   private static final double HOPELESS = 0.9;
 
-  /** What {@link #write} has made. */
   record Written(long tokens, List<Damage> damage) {}
 
   /** Reads a piece, and returns the number of its tokens. */
@@ -45,7 +44,7 @@ final class SourceBlocks {
   private final int vocabulary;
   private final boolean estimatesKinds;
 
-  /** Of the first block's tokens. */
+  /** The share of the first block's tokens that is held out. */
   private final double heldOutShare;
 
   /**
@@ -77,7 +76,6 @@ final class SourceBlocks {
     return validation == null;
   }
 
-  /** Writes a {@link BlockFile}. */
   Written write(int block, OutputStream out, ReadProgress progress) throws IOException {
     BlockFile.Writer writer = new BlockFile.Writer(out, vocabulary);
     Reading reading = new Reading(training, plan, progress);

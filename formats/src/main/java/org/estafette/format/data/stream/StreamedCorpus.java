@@ -74,7 +74,6 @@ public final class StreamedCorpus implements CorpusBlocks {
             index, own == null ? List.of() : own.damage(), TextRequest.notices(request));
   }
 
-  /** Opens the corpus of a request whose files this machine can read. */
   public static StreamedText open(DatasetRequest request) throws IOException {
     try {
       return openOwn(request);

@@ -90,7 +90,7 @@ final class TextPieces implements Pieces {
   private final ParquetRanges parquet = new ParquetRanges();
   private final PackedFiles packed;
 
-  /** By file. */
+  /** How each file is cut, indexed by file. */
   private final Cut[] cuts;
 
   /** What reading has found, such as a title above a header, is said once. */
@@ -129,7 +129,7 @@ final class TextPieces implements Pieces {
     return Cut.NONE; // Reading them will say what is wrong.
   }
 
-  /** Passes on a failure that says nothing against the data. */
+  /** Rethrows a failure that does not mean that the data is damaged. */
   private static void checkDamage(UnreadableDataException failure) throws UnreadableDataException {
     RangeFile.Outage outage = RangeFile.Outage.behind(failure);
     if (outage != null) {
@@ -403,7 +403,7 @@ final class TextPieces implements Pieces {
     }
   }
 
-  /** About where a piece begins in its file. */
+  /** The approximate offset of a piece in its file. */
   private long start(int file, int piece) {
     long size = files.get(file).size();
     return piece == count(file) ? size : size / count(file) * piece;

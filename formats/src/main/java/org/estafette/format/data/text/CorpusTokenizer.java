@@ -37,7 +37,6 @@ public final class CorpusTokenizer {
     }
   }
 
-  /** Tokenizes the parts that wait. */
   public void flush() {
     List<int[]> tokens = batch.parallelStream().map(encoder::encode).toList();
     try {

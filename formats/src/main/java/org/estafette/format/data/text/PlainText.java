@@ -46,7 +46,6 @@ public final class PlainText {
   /** A text with byte tokens stays in memory up to this size. */
   private static final long IN_MEMORY = 1 << 26;
 
-  /** Divides and tokenizes a text. */
   @FunctionalInterface
   public interface Source {
     TokenTrace tokenize(TokenSink into) throws IOException;

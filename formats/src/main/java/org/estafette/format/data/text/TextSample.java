@@ -85,7 +85,6 @@ final class TextSample {
     return byPlace;
   }
 
-  /** The bytes of all documents. */
   long bytes() {
     return bytes;
   }

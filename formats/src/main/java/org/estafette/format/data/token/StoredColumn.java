@@ -22,7 +22,6 @@ record StoredColumn(TokenArray tokens, List<Long> counts) {
   private static final String TOKENS = "training.bin";
   private static final String COUNTS = "blocks.bin";
 
-  /** Writes the tokens of one file. */
   @FunctionalInterface
   interface Source {
     void writeTo(TokenWriter tokens) throws IOException;
@@ -54,7 +53,6 @@ record StoredColumn(TokenArray tokens, List<Long> counts) {
     return count > 0 && Files.size(folder.resolve(TOKENS)) == numbers.getFirst() * count;
   }
 
-  /** Maps a complete folder. */
   static StoredColumn read(Path folder, Arena arena) throws IOException {
     List<Long> counts = new ArrayList<>(numbers(folder));
     TokenType type = TokenType.unsigned(counts.removeFirst().intValue());

@@ -6,7 +6,6 @@ import org.estafette.algorithm.data.TokenArray;
 
 /** Ranges of a sequence of tokens, in ascending order and without overlap. */
 record Stretches(List<Stretch> all) {
-  /** The tokens from … to − 1. */
   record Stretch(long from, long to) {
     long length() {
       return to - from;

@@ -33,7 +33,6 @@ public final class TokenBlocks {
     return new TokenBlocks(start -> Math.max(SMALLEST, start / GROWTH));
   }
 
-  /** Blocks of one size. */
   public static TokenBlocks of(int size) {
     return new TokenBlocks(_ -> size);
   }

@@ -42,7 +42,6 @@ public final class TokenCache {
     this.notices = notices;
   }
 
-  /** The cache key for these contents. */
   public static String key(List<byte[]> parts) {
     MessageDigest digest = Sha256.start();
     for (byte[] part : parts) {
@@ -63,7 +62,6 @@ public final class TokenCache {
     return get(name, about, maker, TokenFolder::isComplete, TokenFolder::read);
   }
 
-  /** Maps the files of a complete entry. */
   @FunctionalInterface
   public interface Reader<T> {
     T read(Path folder, Arena arena) throws IOException;

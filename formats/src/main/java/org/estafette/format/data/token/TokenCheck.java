@@ -74,7 +74,6 @@ final class TokenCheck {
     }
   }
 
-  /** Why a number is refused, and what to do. */
   static String expectation(Tokenizer tokenizer) {
     return "(expected 0 to "
         + (tokenizer.vocabulary() - 1)

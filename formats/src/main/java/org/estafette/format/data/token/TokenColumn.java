@@ -141,7 +141,6 @@ final class TokenColumn {
     return corpus.files().stream().filter(f -> f.size() > 0 && corpus.hasRecords(f)).toList();
   }
 
-  /** Reads all rows, unless the cache has them. */
   TokenCorpus read(TokenCache cache, ReadProgress progress) throws IOException {
     Tokenizer tokenizer = options.tokenizer();
     if (tokenizer instanceof ByteTokenizer) {

@@ -77,7 +77,6 @@ public final class TokenFolder implements TokenSink, AutoCloseable {
     }
   }
 
-  /** Completes the folder. */
   public void finish(TokenTrace trace) throws IOException {
     training.finish();
     validation.finish();
@@ -124,7 +123,6 @@ public final class TokenFolder implements TokenSink, AutoCloseable {
     validation.close();
   }
 
-  /** Whether all files of a folder exist and have the recorded sizes. */
   static boolean isComplete(Path folder) throws IOException {
     if (!Files.isRegularFile(folder.resolve(INFO))) {
       return false;
@@ -139,7 +137,6 @@ public final class TokenFolder implements TokenSink, AutoCloseable {
     return Files.isRegularFile(file) && Files.size(file) == bytes;
   }
 
-  /** Maps the files of a complete folder. */
   public static TokenCorpus read(Path folder, Arena arena) throws IOException {
     Info info = JSON.readValue(folder.resolve(INFO).toFile(), Info.class);
     MemorySegment blocks = map(folder.resolve(BLOCKS), arena);

@@ -30,7 +30,6 @@ final class TokenRow {
     this.marks = new DocumentMarks(tokenizer);
   }
 
-  /** The fields that are read. */
   Set<String> wanted() {
     return new HashSet<>(List.of(field, MASK, LABELS));
   }

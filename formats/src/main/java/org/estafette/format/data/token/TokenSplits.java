@@ -63,7 +63,6 @@ public record TokenSplits(List<Path> training, List<Path> validation, List<Notic
         Stream.concat(notices.stream(), more.stream()).toList());
   }
 
-  /** The split that the name of a token file stands for. */
   public static Optional<Split> split(String name) {
     return Split.in(name)
         .or(() -> Optional.of(Split.TRAINING).filter(split -> name.contains("train")))

@@ -23,7 +23,6 @@ final class TokenWriter implements AutoCloseable {
     this.width = width;
   }
 
-  /** Tokens so far. */
   long count() {
     return count;
   }

@@ -18,7 +18,6 @@ final class GeneratedTexts {
     this.output = output;
   }
 
-  /** Runs the body of a block. */
   Statement.Flow run(Statement body, VariableScope scope, StringBuilder out) {
     int earliest = output.length();
     int start = out.length();

@@ -59,7 +59,6 @@ final class Members {
     return found;
   }
 
-  /** Whether it has elements by position. */
   static boolean isSequence(@Nullable Object value) {
     return Values.plain(value) instanceof String
         || value instanceof List

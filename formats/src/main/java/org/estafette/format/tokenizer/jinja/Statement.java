@@ -3,7 +3,6 @@ package org.estafette.format.tokenizer.jinja;
 /** A part of a template that writes something or changes variables. */
 @FunctionalInterface
 interface Statement {
-  /** Control flow after a statement. */
   enum Flow {
     NEXT,
     CONTINUE,

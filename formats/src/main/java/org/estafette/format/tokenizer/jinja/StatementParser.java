@@ -25,7 +25,6 @@ final class StatementParser {
     this.expressions = new ExpressionParser(this.tokens);
   }
 
-  /** The whole template. */
   Statement all() {
     return block(Set.of());
   }

@@ -30,7 +30,6 @@ final class Values {
     };
   }
 
-  /** The value, with markup as a string. */
   static @Nullable Object plain(@Nullable Object value) {
     return value instanceof Markup markup ? markup.text() : value;
   }

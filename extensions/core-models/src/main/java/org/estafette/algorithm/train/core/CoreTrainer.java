@@ -26,10 +26,10 @@ public final class CoreTrainer implements LocalTrainer {
   private final Coverage coverage;
   private final LocalTrainer trainer;
 
-  /** Vectors of the core's length, on their way to or from the trainer. */
+  /** Pools the vectors of the core's length that are passed to and from the trainer. */
   private final VectorPool parts;
 
-  /** What the device is reading for {@link #endOverlap}. */
+  /** The vector that the device is still reading for {@link #endOverlap}. */
   private @Nullable Lease base;
 
   /**

@@ -22,7 +22,6 @@ public final class Cores {
     return model instanceof Decoder || model instanceof Mlp || model instanceof HasCore;
   }
 
-  /** See {@link HasCore#core}. */
   public static Model of(Model full, CoreSize size) {
     return switch (full) {
       case Decoder decoder -> decoder.with(of(decoder.config(), size));
@@ -31,7 +30,6 @@ public final class Cores {
     };
   }
 
-  /** See {@link HasCore#slices}. */
   public static Core slices(Model full, CoreSize size) {
     return switch (full) {
       case Decoder decoder -> {

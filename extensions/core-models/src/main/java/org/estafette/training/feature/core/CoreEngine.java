@@ -46,7 +46,7 @@ public final class CoreEngine extends JavaEngine {
   private final RunConfig config;
   private final CoreSize size;
 
-  /** Of the model without adapters. */
+  /** The core of the model without its adapters. */
   private final Core base;
 
   private final Core trained;
@@ -167,7 +167,7 @@ public final class CoreEngine extends JavaEngine {
     };
   }
 
-  /** It goes by the parameters. */
+  /** A worker's share of the work is its share of the parameters. */
   @Override
   public double workOf(int slot) {
     return switch (CoreSection.of(config).trainingOf(slot)) {

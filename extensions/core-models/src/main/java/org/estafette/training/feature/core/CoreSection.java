@@ -67,7 +67,6 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
               "core", "A smaller model inside the full one (extensions/core-models/README.md).")
           .add(WIDTH, LAYERS, TRAINING, WEAK);
 
-  /** That of a run. */
   public static CoreSection of(RunConfig config) {
     return config.section(CoreSection.class);
   }
@@ -83,12 +82,10 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
         none ? Optional.empty() : Optional.of(size), v.get(TRAINING), v.get(WEAK));
   }
 
-  /** Whether the model has a core. */
   public boolean enabled() {
     return size.isPresent();
   }
 
-  /** Whether a worker of this machine trains only the core. */
   public boolean hasWeakWorkers() {
     return training == Training.CORE || !weak.isEmpty();
   }

@@ -119,7 +119,7 @@ public final class LocalModules implements ModuleStore {
   private final class Kept implements Snapshot {
     private final List<String> names;
 
-    /** Of the modules that have changed since. */
+    /** Copies of the modules that have changed since the snapshot was taken. */
     private final Map<Integer, List<FlatVector>> copies = new HashMap<>();
 
     Kept(List<String> names) {

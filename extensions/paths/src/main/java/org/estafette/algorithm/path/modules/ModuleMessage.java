@@ -50,7 +50,6 @@ sealed interface ModuleMessage {
   /** The server's modules are not needed any more, so it may leave. */
   record Farewell() implements ModuleMessage {}
 
-  /** This message as the head of a packet. */
   default byte[] head() {
     ByteBuffer b = ByteBuffer.allocate(Packet.MAX_HEAD);
     switch (this) {

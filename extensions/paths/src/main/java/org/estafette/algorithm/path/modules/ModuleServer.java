@@ -28,10 +28,8 @@ public final class ModuleServer implements AutoCloseable {
 
   private long arrived;
 
-  /** Makes outer optimizers. */
   @FunctionalInterface
   public interface Optimizers {
-    /** That of the module with this number and length. */
     OuterOptimizer of(int module, long length);
   }
 
@@ -163,7 +161,6 @@ public final class ModuleServer implements AutoCloseable {
     return dismissed;
   }
 
-  /** The number of modules that it holds. */
   public int modules() {
     return lengths.size();
   }

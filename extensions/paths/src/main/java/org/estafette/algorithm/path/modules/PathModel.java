@@ -115,7 +115,6 @@ public final class PathModel implements Modules {
     filled = true;
   }
 
-  /** How paths are trained. */
   public Rules rules() {
     return rules;
   }

@@ -26,7 +26,6 @@ public final class PathWorker extends ForwardingWorker {
   /** The path that the unsent error belongs to; −1 if that is not known. */
   private int path = -1;
 
-  /** Wraps a worker whose pushes that encoder encodes. */
   public PathWorker(ServerWorker worker, PushEncoder encoder) {
     super(worker);
     this.encoder = encoder;
@@ -44,7 +43,7 @@ public final class PathWorker extends ForwardingWorker {
     super.on(event, effects);
   }
 
-  /** The path is saved as the name of a vector of the codec. */
+  /** The path is saved in the name of one of the codec's vectors. */
   @Override
   public WorkerState state() {
     SequencedMap<String, FlatVector> codec = new LinkedHashMap<>();

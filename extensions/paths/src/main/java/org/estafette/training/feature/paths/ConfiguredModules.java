@@ -33,7 +33,6 @@ public final class ConfiguredModules {
     optimizers(config).of(0, 1);
   }
 
-  /** The modules' outer optimizers; a server needs nothing else of the configuration. */
   public static ModuleServer.Optimizers optimizers(RunConfig config) {
     PathShape shape = PathsSection.of(config).shape().orElseThrow();
     return (module, length) -> ConfiguredPaths.optimizer(config, shape.level(module), length);
@@ -46,7 +45,7 @@ public final class ConfiguredModules {
         0, (limit > 0 ? limit - ProcessMemory.held() : ProcessMemory.available()) - JVM_LATER);
   }
 
-  /** Like a guest's workers, its server outlasts its link. */
+  /** A guest's module server, like a guest's workers, waits for a broken link to return. */
   public static Duration patienceOfGuest(RunConfig config) {
     Duration rejoin = config.network().cluster().rejoinWithin();
     return rejoin.compareTo(LEAST_PATIENCE) > 0 ? rejoin : LEAST_PATIENCE;

@@ -84,12 +84,10 @@ public final class ConfiguredPaths {
     return ranges.isEmpty() ? PathPlan.evenly(blocks, shape.levels()) : List.copyOf(ranges);
   }
 
-  /** Which tensors each module has. */
   public PathPlan plan() {
     return plan;
   }
 
-  /** Sends documents to paths. */
   public Router router() {
     return router;
   }
@@ -105,12 +103,10 @@ public final class ConfiguredPaths {
     return ConfiguredMethods.rule(config, length, Precision.FLOAT32, workers);
   }
 
-  /** The names of the vectors of each module's optimizer. */
   List<String> optimizerVectors() {
     return List.copyOf(optimizer(config, 0, 1).vectors().keySet());
   }
 
-  /** Divides the modules among module servers. */
   public ModulePlacement placement() {
     return new ModulePlacement(plan, 1 + optimizerVectors().size());
   }
@@ -140,7 +136,6 @@ public final class ConfiguredPaths {
             config.data().size() > 0));
   }
 
-  /** The levels, for users. */
   String describe() {
     String levels =
         IntStream.range(0, layers.size())
@@ -155,7 +150,6 @@ public final class ConfiguredPaths {
         plan.parameters());
   }
 
-  /** How the data is divided, for users. */
   String describeShards(Dataset data) {
     double all = Feed.size(config, data);
     String shares =

@@ -60,12 +60,10 @@ public final class ModuleFiles {
     this.shape = PathShape.parse(index.modules());
   }
 
-  /** Whether a checkpoint has paths. */
   public static boolean areIn(StoredCheckpoint checkpoint) {
     return checkpoint.isComposite() && checkpoint.files().contains(INDEX);
   }
 
-  /** The modules of a checkpoint that has paths. */
   public static ModuleFiles of(StoredCheckpoint checkpoint) throws IOException {
     return new ModuleFiles(checkpoint, JSON.readValue(checkpoint.file(INDEX), Index.class));
   }
@@ -97,7 +95,6 @@ public final class ModuleFiles {
     return "module-" + shape.name(module) + "-" + vector + ".safetensors";
   }
 
-  /** The levels and their modules. */
   public PathShape shape() {
     return shape;
   }
@@ -107,7 +104,6 @@ public final class ModuleFiles {
     return index.versions().get(module);
   }
 
-  /** The router with which the paths were trained. */
   public Router router() {
     return Router.decode(index.router());
   }

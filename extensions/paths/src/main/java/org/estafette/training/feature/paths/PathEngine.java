@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The built-in engine for workers that change from one path to another. */
 public final class PathEngine extends JavaEngine {
-  /** As the built-in engine. */
   public PathEngine(Setup setup) {
     super(setup);
   }

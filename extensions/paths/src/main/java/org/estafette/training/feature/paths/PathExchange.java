@@ -40,7 +40,6 @@ public final class PathExchange extends CentralExchange {
     this.paths = ConfiguredPaths.of(config, setup.model());
   }
 
-  /** The levels, the router and the modules. */
   public ConfiguredPaths paths() {
     return paths;
   }

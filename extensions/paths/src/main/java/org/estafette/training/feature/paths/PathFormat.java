@@ -18,7 +18,7 @@ import org.estafette.training.config.setting.ConfigException;
 /** Tells the user about a checkpoint with paths. */
 @AutoService(CompositeFormat.class)
 public final class PathFormat implements CompositeFormat {
-  /** What follows a refusal to go on with other paths. */
+  /** The end of the message that refuses to resume a run with other paths. */
   static final String SAME_PATHS =
       " (expected the paths.modules that the run began with); to change them, start a new run with"
           + " --model";

@@ -30,7 +30,6 @@ public record PathsSection(
     String router,
     int servers,
     Duration patience) {
-  /** The key under which a run records its router. */
   public static final String ROUTER_KEY = "paths.router";
 
   private static final Option<String> MODULES =
@@ -91,7 +90,6 @@ public record PathsSection(
               "A mixture of paths through alternative modules (extensions/paths/README.md).")
           .add(MODULES, LAYERS, PREFIX, TURN, RESCALE, SERVERS, PATIENCE, ROUTER);
 
-  /** That of a run. */
   public static PathsSection of(RunConfig config) {
     return config.section(PathsSection.class);
   }
@@ -136,7 +134,6 @@ public record PathsSection(
     }
   }
 
-  /** Whether the model has paths. */
   public boolean enabled() {
     return shape.isPresent();
   }

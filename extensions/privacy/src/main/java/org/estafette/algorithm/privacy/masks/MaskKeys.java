@@ -21,7 +21,6 @@ import javax.crypto.spec.HKDFParameterSpec;
  * workers derive the same seed from each other's public key; nobody else can.
  */
 final class MaskKeys {
-  /** Bytes of a key and of a seed. */
   static final int BYTES = 32;
 
   private static final String CURVE = "X25519";

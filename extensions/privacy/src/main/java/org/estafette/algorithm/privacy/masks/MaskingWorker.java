@@ -45,7 +45,6 @@ public final class MaskingWorker extends ForwardingWorker {
   /** The number of the latest round that was pushed. */
   private long pushed;
 
-  /** Public keys of the round's participants. */
   private SortedMap<Integer, byte[]> participants = new TreeMap<>();
 
   /** The sum for which it has revealed seeds in this round; empty if it has revealed none. */

@@ -96,7 +96,6 @@ final class Masks {
         });
   }
 
-  /** sum ← sum + other. */
   void add(FlatVector sum, FlatVector other) {
     each.apply(
         (values, from, count) -> {

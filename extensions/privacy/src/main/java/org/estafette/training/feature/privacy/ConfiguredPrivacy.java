@@ -45,7 +45,6 @@ public final class ConfiguredPrivacy implements Protection {
     this.personal = personal(plan.config(), layout);
   }
 
-  /** The budget of differential privacy, to which the server charges rounds. */
   public PrivacyBudget budget() {
     return budget;
   }

@@ -37,7 +37,7 @@ public final class EarlierSpending {
   /** The version that the current server began with. */
   private long from;
 
-  /** The last version for which it reported an ε, and that ε. */
+  /** The last version for which the current server reported an ε, and that ε. */
   private long reached;
 
   private double reported;

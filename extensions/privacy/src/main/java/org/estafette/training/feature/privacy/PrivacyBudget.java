@@ -33,7 +33,6 @@ public final class PrivacyBudget implements Protection.Account {
     this.steps = steps;
   }
 
-  /** Whether the run is differentially private. */
   public boolean limited() {
     return PrivacySection.of(config).differentiallyPrivate();
   }
@@ -51,7 +50,6 @@ public final class PrivacyBudget implements Protection.Account {
     this.plan = null;
   }
 
-  /** The rounds released so far. */
   public PrivacyAccount account() {
     return account;
   }

@@ -18,21 +18,21 @@ import org.estafette.training.plan.Terms;
 /** What workers keep to themselves. A run may take several of these measures. */
 @SuppressWarnings("ImmutableEnumChecker") // Terms are immutable.
 public enum PrivacyChoice implements Choice {
-  /** Their data, by clipping and noise. */
+  /** Protects the workers' data by clipping and noise. */
   NOISE(
       protection("differential privacy", "privacy.epsilon", "off")
           .offers(PLAIN_PUSHES)
           .lacks("the noise is measured for the mean of all clipped pushes", VISIBLE_PUSHES)
           .limited(PrivacyChoice::epsilon)),
 
-  /** Their pushes, by masks that cancel in the sum. */
+  /** Protects the workers' pushes by masks that cancel in the sum. */
   MASKS(
       protection("secure aggregation", "privacy.secure-aggregation", "false")
           .lacks("the server sees only the sum of all pushes", VISIBLE_PUSHES)
           .lacks("masks cancel only in the exact sum of all pushes", PLAIN_PUSHES)
           .limited(PrivacyChoice::pairsOfWorkers)),
 
-  /** Some tensors. */
+  /** Keeps some tensors on the workers. */
   PERSONAL(
       Terms.of(PROTECTION, "personal tensors")
           .askedByKey("privacy.personal", "no privacy.personal")

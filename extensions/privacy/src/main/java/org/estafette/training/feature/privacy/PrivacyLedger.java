@@ -82,7 +82,6 @@ public final class PrivacyLedger {
     }
   }
 
-  /** The text that records these rounds. */
   public static String lines(List<Rounds> rounds) {
     return rounds.stream().map(r -> Json.line(r) + "\n").collect(Collectors.joining());
   }

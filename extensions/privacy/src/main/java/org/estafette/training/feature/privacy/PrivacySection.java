@@ -97,7 +97,6 @@ public record PrivacySection(
         v.get(PERSONAL));
   }
 
-  /** Whether the run is differentially private. */
   public boolean differentiallyPrivate() {
     return Double.isFinite(epsilon);
   }

@@ -16,7 +16,6 @@ public record PrivacySpent(double epsilon, double delta, double budget, long rou
   /** The field of metrics and status that holds ε alone. */
   public static final String EPSILON = "epsilon";
 
-  /** The field of the summary that holds all of it. */
   public static final String FIELD = "privacy";
 
   /** What a summary's extras say; empty unless the run is differentially private. */

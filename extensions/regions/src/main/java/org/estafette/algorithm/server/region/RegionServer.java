@@ -90,7 +90,6 @@ public final class RegionServer implements ServingWorker {
    */
   public record Plan(int pushes, double merge, int[] shards, boolean continues) {
 
-    /** Checks the numbers. */
     public Plan {
       shards = shards.clone();
       if (pushes < 1 || !(merge >= 0 && merge <= 1)) {
@@ -316,7 +315,6 @@ public final class RegionServer implements ServingWorker {
     pushes = 0;
   }
 
-  /** Intercepts the effects of the upstream worker. */
   private final class UpstreamEffects extends ForwardingEffects {
     private final double now;
     private boolean loaded;
@@ -358,7 +356,6 @@ public final class RegionServer implements ServingWorker {
     public void giveUp(String why) {}
   }
 
-  /** Intercepts the effects of the region's server. */
   private final class RegionEffects extends ForwardingEffects {
     RegionEffects(Effects to) {
       super(to);

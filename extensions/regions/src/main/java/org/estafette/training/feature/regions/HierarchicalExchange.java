@@ -17,7 +17,6 @@ public final class HierarchicalExchange extends CentralExchange {
 
   private final RunConfig config;
 
-  /** The exchange of a run whose regions have names. */
   public HierarchicalExchange(Setup setup) {
     super(setup);
     this.config = setup.config();

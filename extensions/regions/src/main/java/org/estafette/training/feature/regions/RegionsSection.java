@@ -110,7 +110,6 @@ public record RegionsSection(
         meaning);
   }
 
-  /** That of a run. */
   public static RegionsSection of(RunConfig config) {
     return config.section(RegionsSection.class);
   }
@@ -161,12 +160,10 @@ public record RegionsSection(
     return Math.clamp(Math.round((double) steps / round / count / EXCHANGES), 1, USUAL_PUSHES);
   }
 
-  /** Whether a real run has regions. */
   public boolean enabled() {
     return !names.isEmpty();
   }
 
-  /** The setting that gives regions servers, for messages. */
   public String setting() {
     return enabled() ? "--regions " + String.join(",", names) : "simulation.regions.servers = true";
   }

@@ -13,7 +13,7 @@ final class Boundary {
   private final int capacity;
   private final Deque<Arrived> arrived = new ArrayDeque<>();
 
-  /** For numbers that cross in 8 bits. */
+  /** The buffer for activations and gradients that are sent in 8 bits. */
   private Float32Vector unpacked = Float32Vector.allocate(0);
 
   private record Arrived(long microBatch, Packet packet) {}
@@ -89,7 +89,6 @@ final class Boundary {
     return new Span(which * count, count).of(unpacked);
   }
 
-  /** Closes all packets. */
   void clear() {
     while (!arrived.isEmpty()) {
       release();

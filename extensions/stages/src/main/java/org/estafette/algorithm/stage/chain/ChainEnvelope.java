@@ -16,7 +16,6 @@ import org.estafette.algorithm.Packet;
  *     transfer of a vector
  */
 record ChainEnvelope(long chain, long round, ChainMessage message) {
-  /** The most scalars of an optimizer in a message. */
   static final int MAX_NUMBERS = 240;
 
   /** The most separate parts of a slice that are tied. */

@@ -16,7 +16,6 @@ public interface ChainLink extends PacketSender, AutoCloseable {
    */
   Received receive();
 
-  /** Called when the driver is closed. */
   @Override
   default void close() {}
 }

@@ -23,10 +23,8 @@ import org.estafette.algorithm.stage.Schedule;
  * @param microBatch sequences of a micro-batch; the last of a batch may have fewer
  */
 public record ChainPlan(long id, List<Member> stages, int batchSize, int length, int microBatch) {
-  /** The most stages of a chain. */
   public static final int MAX_STAGES = 64;
 
-  /** The most tokens of a batch. */
   private static final int MAX_TOKENS = 1 << 27;
 
   /**
@@ -77,12 +75,10 @@ public record ChainPlan(long id, List<Member> stages, int batchSize, int length,
     }
   }
 
-  /** The number of stages. */
   public int size() {
     return stages.size();
   }
 
-  /** The host of a stage. */
   public int host(int stage) {
     return stages.get(stage).host();
   }
@@ -102,7 +98,6 @@ public record ChainPlan(long id, List<Member> stages, int batchSize, int length,
     return Math.ceilDiv(batchSize, microBatch);
   }
 
-  /** A stage's place, for its schedule. */
   public Schedule.Position position(int stage) {
     long slow = stages.subList(stage, size() - 1).stream().filter(Member::eightBits).count();
     return new Schedule.Position(size() - 1 - stage, (int) slow, microBatches());

@@ -152,7 +152,6 @@ final class DriverRound {
     }
   }
 
-  /** What has been done so far. */
   TrainedRound result() {
     return new TrainedRound(
         reported,
@@ -177,7 +176,6 @@ final class DriverRound {
     return !Double.isFinite(losses) || !ends().stream().allMatch(ChainMessage.Done::finite);
   }
 
-  /** The optimizer's steps, with those of this round. */
   long optimizerStep() {
     return optimizerStep;
   }

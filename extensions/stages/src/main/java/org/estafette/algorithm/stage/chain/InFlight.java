@@ -209,7 +209,6 @@ final class InFlight {
     return (int) (microBatch % slots.length);
   }
 
-  /** Forgets the round. */
   void clear() {
     forward = 0;
     backward = 0;

@@ -4,7 +4,6 @@ import org.estafette.algorithm.model.LayerRange;
 
 /** What a model's layers ask of the machines that hold them. */
 public interface LayerCosts {
-  /** The number of blocks. */
   int layers();
 
   /** The work of both passes for one token, in the unit of {@link LayerPlacement.Host#speed}. */

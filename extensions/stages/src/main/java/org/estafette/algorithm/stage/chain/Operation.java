@@ -8,9 +8,7 @@ package org.estafette.algorithm.stage.chain;
  * @param unpadded the same without padding, as a run counts them
  */
 public record Operation(Kind kind, long number, int tokens, int unpadded) {
-  /** What was done. */
   public enum Kind {
-    /** A forward pass. */
     FORWARD,
 
     /** A backward pass; see also {@link StageNeeds#recomputes}. */
@@ -19,10 +17,8 @@ public record Operation(Kind kind, long number, int tokens, int unpadded) {
     /** Both passes of the last stage. */
     BOTH,
 
-    /** An update of the parameters. */
     STEP,
 
-    /** The end of a round. */
     END
   }
 }

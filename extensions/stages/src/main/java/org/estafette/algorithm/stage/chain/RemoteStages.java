@@ -24,7 +24,6 @@ final class RemoteStages {
     }
   }
 
-  /** Uses a piece that has arrived. */
   @FunctionalInterface
   interface Receiver {
     void accept(Slices.Piece piece, Float32Vector values);
@@ -43,7 +42,6 @@ final class RemoteStages {
     return post;
   }
 
-  /** Waits for a message of this round. */
   Answer receive() {
     while (true) {
       ChainLink.Received received = link.receive();

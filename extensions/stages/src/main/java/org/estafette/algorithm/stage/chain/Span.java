@@ -16,7 +16,6 @@ record Span(long offset, long count) {
     return offset + count;
   }
 
-  /** Whether it lies within a vector of that length. */
   boolean within(long length) {
     return offset >= 0 && count >= 0 && offset <= length && count <= length - offset;
   }

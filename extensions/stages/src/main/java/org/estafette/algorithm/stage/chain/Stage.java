@@ -39,7 +39,6 @@ public final class Stage implements AutoCloseable {
     this.round = new StageRound(plan, index, schedule, work, inFlight, post);
   }
 
-  /** The plan of its chain. */
   public ChainPlan plan() {
     return plan;
   }

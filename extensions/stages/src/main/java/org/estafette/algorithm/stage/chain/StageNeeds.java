@@ -13,7 +13,6 @@ import org.estafette.algorithm.stage.Schedule;
  * @param last whether it is the last stage, which makes both passes at once
  */
 public record StageNeeds(int slots, int stashes, boolean recomputes, boolean last) {
-  /** The needs of a stage in that position. */
   public static StageNeeds of(Schedule schedule, Schedule.Position at) {
     int ahead = schedule.ahead(at);
     boolean last = at.later() == 0;

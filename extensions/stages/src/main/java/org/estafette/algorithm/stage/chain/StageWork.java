@@ -25,19 +25,15 @@ public interface StageWork extends AutoCloseable {
   /** Elements of a slice; may be 0. */
   long length();
 
-  /** Vectors that the optimizer keeps. */
   int moments();
 
-  /** Copies into a vector, from that offset on. */
   void write(int vector, long offset, Float32Vector from);
 
-  /** Copies from a vector, from that offset on. */
   void read(int vector, long offset, Float32Vector into);
 
   /** The elements that cross a boundary for this micro-batch; 0 if it is to be left out. */
   long boundary(Batch.Tokens batch);
 
-  /** Called before the first pass of a round. */
   default void beginRound() {}
 
   /** Zeroes the gradient, to which the backward passes add. */
@@ -90,7 +86,6 @@ public interface StageWork extends AutoCloseable {
    */
   boolean endRound();
 
-  /** Zeroes the moments. */
   void resetMoments();
 
   /** As {@link InnerOptimizer.Step#numbers}; the stage may change them in place. */

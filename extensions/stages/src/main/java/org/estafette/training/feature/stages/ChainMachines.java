@@ -54,7 +54,7 @@ public record ChainMachines(RunConfig config, List<Host> hosts) {
         chain, StagesSection.of(config).activations(), costs.boundaryBytes(), this::bandwidth);
   }
 
-  /** A link is as slow as the worse of its two lines. */
+  /** A link between two stages is as slow as the slower machine's connection. */
   public Links links(ChainPlan plan) {
     return (from, to) -> {
       int a = from == VirtualChain.DRIVER ? PacketSender.COORDINATOR : plan.host(from);

@@ -96,7 +96,6 @@ public final class ConfiguredStages {
     return costs;
   }
 
-  /** The run's schedule. */
   public Schedule schedule() {
     return ChainSettings.schedule(config);
   }

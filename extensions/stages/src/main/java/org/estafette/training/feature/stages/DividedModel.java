@@ -30,7 +30,7 @@ final class DividedModel {
   private final Layout architecture;
   private final @Nullable LoraLayout adapters;
 
-  /** Without weights, only to look at. */
+  /** The model without weights, which only gives sizes and layouts. */
   private final DecoderStages shapes;
 
   DividedModel(RunConfig config, Dataset dataset, Device device) {

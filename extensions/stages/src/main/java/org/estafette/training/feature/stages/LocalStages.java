@@ -28,7 +28,6 @@ public record LocalStages(int count, int threads, long memory, long processMemor
         "compute.threads", Integer.toString(threads), "compute.memory", processMemory + "B");
   }
 
-  /** A run that has asked for stages has no overlap by its tuning. */
   @Override
   public Settings settingsOfRun(RunConfig config) {
     boolean unasked = !EngineKind.of(config).dividesModel();

@@ -147,7 +147,6 @@ public final class ServedStages implements FileExtension.Served {
     return HexFormat.of().formatHex(sha.digest());
   }
 
-  /** Stops computing digests. */
   @Override
   public synchronized void close() {
     index.completeExceptionally(new InterruptedIOException("the run is over"));

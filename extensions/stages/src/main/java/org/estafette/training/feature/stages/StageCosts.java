@@ -101,7 +101,6 @@ final class StageCosts implements LayerCosts {
     return new DeviceCosts(device);
   }
 
-  /** The tensors that a stage trains. */
   Layout parameters(LayerRange range) {
     return whole.parameters(range);
   }

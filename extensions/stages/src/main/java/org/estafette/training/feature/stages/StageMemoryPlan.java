@@ -45,7 +45,7 @@ final class StageMemoryPlan {
   private final int length;
   private final int hosts;
 
-  /** All but the stages. */
+  /** The memory of everything but the stages. */
   private final Footprint own;
 
   private final LocalStages local;

@@ -195,7 +195,6 @@ public final class StageParts implements AutoCloseable {
         });
   }
 
-  /** The run's, with this machine's own settings. */
   public RunConfig config() {
     return config;
   }
@@ -210,7 +209,6 @@ public final class StageParts implements AutoCloseable {
     return means.memory();
   }
 
-  /** The compute threads of the stage. */
   public int threads() {
     return means.threads();
   }

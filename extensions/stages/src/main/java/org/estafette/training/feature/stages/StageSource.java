@@ -8,7 +8,6 @@ import org.estafette.memory.StoredWeights;
 
 /** What a stage host gets from the run's coordinator. Its methods may block for long. */
 public interface StageSource extends AutoCloseable {
-  /** Of the run. */
   StageFacts facts();
 
   /** Where this machine may have a copy of {@code model.init}; it has not been checked. */

@@ -32,10 +32,8 @@ public record StagesSection(
     int microBatch,
     Activations activations,
     SimulatedStagesSection simulated) {
-  /** The longest chain. */
   public static final int MOST = 64;
 
-  /** The format in which activations and their gradients travel. */
   public enum Activations {
     /** In 8 bits on links that would hold the chain up. */
     AUTO,
@@ -95,7 +93,6 @@ public record StagesSection(
           .add(MICRO_BATCH, ACTIVATIONS)
           .include(SimulatedStagesSection.KEYS);
 
-  /** That of a run. */
   public static StagesSection of(RunConfig config) {
     return config.section(StagesSection.class);
   }

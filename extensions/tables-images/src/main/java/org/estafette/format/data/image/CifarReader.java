@@ -65,7 +65,6 @@ public final class CifarReader {
     }
   }
 
-  /** The names of the files that are read. */
   static List<String> names(Path folder) throws UnreadableDataException {
     return Stream.concat(trainingFiles(folder).stream().map(DataPaths::fileName), Stream.of(TEST))
         .toList();

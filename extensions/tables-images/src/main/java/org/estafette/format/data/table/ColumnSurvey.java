@@ -31,7 +31,7 @@ final class ColumnSurvey {
 
   private static final int MAX_CATEGORIES = 100;
 
-  /** The same for the label, and for a column that is said to be categorical. */
+  /** The limit on categories for the label, and for a column that is declared categorical. */
   private static final int MAX_DECLARED = 1000;
 
   /** So many different values do not prove anything about a column. */

@@ -79,7 +79,6 @@ enum DecimalMark {
     return Math.abs(value) <= Float.MAX_VALUE ? value : Double.NaN;
   }
 
-  /** Whether a cell is a number with either mark. */
   static boolean isNumber(String cell) {
     return !Double.isNaN(POINT.parse(cell)) || !Double.isNaN(COMMA.parse(cell));
   }

@@ -94,12 +94,10 @@ final class LabelledTable {
     return heldOut;
   }
 
-  /** See {@link ColumnSurvey#describe}. */
   public TableColumns describe(IntPredicate training) throws UnreadableDataException {
     return new ColumnSurvey(values, options).describe(label, training, notices);
   }
 
-  /** See {@link RowEncoder}. */
   public RowTable encode(TableColumns run, boolean training) throws UnreadableDataException {
     RowEncoder encoder = new RowEncoder(run, values, options, training, notices);
     float[] features = encoder.features();

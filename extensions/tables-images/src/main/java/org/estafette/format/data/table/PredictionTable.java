@@ -43,7 +43,6 @@ public final class PredictionTable {
     this.features = new RowEncoder(run, values, given, false, notices).features();
   }
 
-  /** The number of rows. */
   public int rows() {
     return values.table().rows().size();
   }

@@ -68,19 +68,16 @@ record TableCells(String file, List<String> names, List<Row> rows, char separato
     return alike.length == 1 ? alike[0] : -1;
   }
 
-  /** The cells of a column. */
   List<String> column(int column) {
     List<String> cells = new ArrayList<>(rows.size());
     rows.forEach(row -> cells.add(row.get(column)));
     return cells;
   }
 
-  /** The same table with only these rows. */
   TableCells with(List<Row> some) {
     return new TableCells(file, names, some, separator);
   }
 
-  /** What messages call a column. */
   String nameOf(int column) {
     return names.get(column).isEmpty() ? "column " + (column + 1) : names.get(column);
   }
@@ -95,7 +92,6 @@ record TableCells(String file, List<String> names, List<Row> rows, char separato
     return (separator == TYPED ? "row " : "line ") + row.number();
   }
 
-  /** A failure that is due to one cell. */
   UnreadableDataException refusal(Row row, int column, String reason) {
     return new UnreadableDataException(
         file,

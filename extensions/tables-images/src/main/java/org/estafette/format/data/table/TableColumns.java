@@ -96,7 +96,6 @@ public record TableColumns(
     }
   }
 
-  /** Copies the lists. */
   public TableColumns {
     Objects.requireNonNull(label, "it has no label");
     classes = List.copyOf(classes);
@@ -187,7 +186,6 @@ public record TableColumns(
         label, union(classes, site.classes), rows + site.rows, all, unused, modalities);
   }
 
-  /** Without the columns that have these names. */
   public TableColumns without(List<String> ignored) {
     List<String> unused = names().stream().filter(n -> TableCells.find(ignored, n) >= 0).toList();
     List<Column> kept = columns.stream().filter(c -> !unused.contains(c.name)).toList();

@@ -67,7 +67,7 @@ record TableOptions(OptionValues values) {
     return values.get(MISSING);
   }
 
-  /** Null if the file is to tell. */
+  /** Null if the decimal mark is to be detected from the file. */
   @Nullable DecimalMark decimal() {
     String word = values.get(DECIMAL);
     return word.equals("auto") ? null : DecimalMark.valueOf(word.toUpperCase(Locale.ROOT));

@@ -41,7 +41,6 @@ import org.estafette.notice.Notices;
 /** {@code data.kind = "table"}: labelled rows of numbers and categories, with empty cells. */
 @AutoService(DatasetProvider.class)
 public final class TableProvider implements RowProvider, FileProvider {
-  /** Its name in {@code data.kind}. */
   public static final String KIND = "table";
 
   @Override

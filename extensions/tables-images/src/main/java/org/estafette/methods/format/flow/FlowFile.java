@@ -101,7 +101,6 @@ final class FlowFile {
     return new Flow(read);
   }
 
-  /** What the names of a layer's tensors say of it. */
   private static final class Names {
     final SortedMap<Integer, String> scale = new TreeMap<>();
     final SortedMap<Integer, String> shift = new TreeMap<>();

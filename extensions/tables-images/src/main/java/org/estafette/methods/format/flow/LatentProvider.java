@@ -66,7 +66,6 @@ public abstract sealed class LatentProvider implements DataTransformProvider {
     }
   }
 
-  /** Provides {@code latent-noise}. */
   @AutoService(DataTransformProvider.class)
   public static final class Noise extends LatentProvider {
     private static final Option<Double> EPSILON =
@@ -89,7 +88,6 @@ public abstract sealed class LatentProvider implements DataTransformProvider {
     }
   }
 
-  /** Provides {@code latent-adversarial}. */
   @AutoService(DataTransformProvider.class)
   public static final class Adversarial extends LatentProvider {
     private static final Option<Double> EPSILON =

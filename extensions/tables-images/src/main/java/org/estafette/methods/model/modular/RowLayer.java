@@ -38,7 +38,6 @@ record RowLayer(int inputs, int outputs, int weight, int bias) {
     }
   }
 
-  /** Adds the gradients of W and b. */
   void addGradient(float[] gradient, float[] x, float[] dy) {
     for (int o = 0; o < outputs; o++) {
       gradient[bias + o] += dy[o];
