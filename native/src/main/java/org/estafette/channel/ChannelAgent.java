@@ -182,11 +182,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       Thread.yield();
     }
     throw new ChannelException(
-        "udp="
-            + address
-            + " could not be bound within "
-            + config.driverTimeout()
-            + " (expected a free port)",
+        "udp=%s could not be bound within %s (expected a free port)".formatted(address, config.driverTimeout()),
         null);
   }
 

@@ -39,11 +39,7 @@ final class GemmOpenBlas {
         | ExceptionInInitializerError
         | NoClassDefFoundError e) {
       throw new GemmUnavailableException(
-          "OpenBLAS in "
-              + file.getParent()
-              + " cannot be loaded ("
-              + GemmUnavailableException.rootMessage(e)
-              + ").",
+          "OpenBLAS in %s cannot be loaded (%s).".formatted(file.getParent(), GemmUnavailableException.rootMessage(e)),
           e);
     }
   }

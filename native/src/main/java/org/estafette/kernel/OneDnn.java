@@ -37,11 +37,7 @@ final class OneDnn {
       ensureOneThread();
     } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
       throw new GemmUnavailableException(
-          "oneDNN in "
-              + libraries
-              + " cannot be loaded ("
-              + GemmUnavailableException.rootMessage(e)
-              + ").",
+          "oneDNN in %s cannot be loaded (%s).".formatted(libraries, GemmUnavailableException.rootMessage(e)),
           e);
     }
     loaded = true;

@@ -43,11 +43,7 @@ public final class NdArrays {
     }
     if (size != vector.length() || size == 0) {
       throw new IllegalArgumentException(
-          "shape="
-              + java.util.Arrays.toString(shape)
-              + " (expected a product of length="
-              + vector.length()
-              + ", and at least one element)");
+          "shape=%s (expected a product of length=%s, and at least one element)".formatted(java.util.Arrays.toString(shape), vector.length()));
     }
     DataBuffer buffer =
         Nd4j.createBuffer(

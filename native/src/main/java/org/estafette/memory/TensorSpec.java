@@ -27,13 +27,7 @@ public record TensorSpec(String name, List<Integer> shape, long offset) {
     }
     if (offset < 0 || offset % Layout.ALIGNMENT != 0) {
       throw new IllegalArgumentException(
-          "tensor "
-              + name
-              + ": offset="
-              + offset
-              + " (expected a multiple of "
-              + Layout.ALIGNMENT
-              + ")");
+          "tensor %s: offset=%s (expected a multiple of %s)".formatted(name, offset, Layout.ALIGNMENT));
     }
   }
 

@@ -93,11 +93,7 @@ public final class VectorPool {
     Lease lease = tryLease();
     if (lease == null) {
       throw new IllegalStateException(
-          "pool "
-              + name
-              + ": all "
-              + capacity
-              + " vectors are leased (close leases sooner, or raise the capacity)");
+          "pool %s: all %s vectors are leased (close leases sooner, or raise the capacity)".formatted(name, capacity));
     }
     return lease;
   }

@@ -198,11 +198,7 @@ public final class OwnerOnly {
     Set<PosixFilePermission> granted = Files.getPosixFilePermissions(file);
     return folder == null || !exposed(granted, Files.isWritable(folder))
         ? null
-        : file
-            + " has permissions "
-            + PosixFilePermissions.toString(granted)
-            + " (expected rw-------); chmod 600 "
-            + file;
+        : "%s has permissions %s (expected rw-------); chmod 600 %s".formatted(file, PosixFilePermissions.toString(granted), file);
   }
 
   /**

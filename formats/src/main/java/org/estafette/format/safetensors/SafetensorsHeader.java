@@ -77,14 +77,7 @@ public final class SafetensorsHeader {
   static int checkLength(String file, long headerBytes, long fileBytes) throws ModelFileException {
     if (headerBytes < 2 || headerBytes > MAX_BYTES || headerBytes > fileBytes - LENGTH_BYTES) {
       throw new ModelFileException(
-          file
-              + ", offset 0: header length="
-              + Long.toUnsignedString(headerBytes)
-              + " (expected 2 to "
-              + Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES)
-              + ": the file has "
-              + fileBytes
-              + " bytes)");
+          "%s, offset 0: header length=%s (expected 2 to %s: the file has %s bytes)".formatted(file, Long.toUnsignedString(headerBytes), Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES), fileBytes));
     }
     return (int) headerBytes;
   }
@@ -128,14 +121,7 @@ public final class SafetensorsHeader {
     }
     if (end != fileBytes) {
       throw new ModelFileException(
-          file
-              + ", offset "
-              + end
-              + ": the file has "
-              + fileBytes
-              + " bytes (expected to end with its last tensor at "
-              + end
-              + ")");
+          "%s, offset %s: the file has %s bytes (expected to end with its last tensor at %s)".formatted(file, end, fileBytes, end));
     }
     return byName;
   }
@@ -153,11 +139,7 @@ public final class SafetensorsHeader {
     } catch (JsonProcessingException e) {
       long at = e.getLocation() == null ? 0 : Math.max(0, e.getLocation().getCharOffset());
       throw new ModelFileException(
-          file
-              + ", offset "
-              + (8 + at)
-              + ": the header is not valid JSON: "
-              + e.getOriginalMessage(),
+          "%s, offset %s: the header is not valid JSON: %s".formatted(file, 8 + at, e.getOriginalMessage()),
           e);
     }
   }
@@ -198,12 +180,7 @@ public final class SafetensorsHeader {
     long end = offsets.get(1);
     if (begin > end || end > fileBytes - start) {
       throw new ModelFileException(
-          where
-              + ": data_offsets="
-              + offsets
-              + " (expected begin <= end <= "
-              + (fileBytes - start)
-              + ", the bytes of data in the file)");
+          "%s: data_offsets=%s (expected begin <= end <= %s, the bytes of data in the file)".formatted(where, offsets, fileBytes - start));
     }
     long bytes = dtype.bytes();
     try {
@@ -215,18 +192,7 @@ public final class SafetensorsHeader {
     }
     if (bytes != end - begin) {
       throw new ModelFileException(
-          where
-              + ", offset "
-              + (start + begin)
-              + ": "
-              + (end - begin)
-              + " bytes (expected "
-              + bytes
-              + " for "
-              + dtype
-              + " of shape "
-              + shape
-              + ")");
+          "%s, offset %s: %s bytes (expected %s for %s of shape %s)".formatted(where, start + begin, end - begin, bytes, dtype, shape));
     }
     return new StoredTensor(name, dtype, shape, start + begin, bytes);
   }

@@ -96,12 +96,7 @@ public final class WeightFiles implements AutoCloseable {
       String name = entry.getValue().asText();
       if (!isFileName(name)) {
         throw new ModelFileException(
-            index
-                + ": tensor "
-                + entry.getKey()
-                + " is in "
-                + name
-                + " (expected a file in the same folder)");
+            "%s: tensor %s is in %s (expected a file in the same folder)".formatted(index, entry.getKey(), name));
       }
       SafetensorsFile file = opened.get(name);
       if (file == null) {

@@ -60,12 +60,7 @@ final class AddedTokens {
       return Integer.parseInt(key);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          TokenizerSettings.CONFIG
-              + " is damaged: "
-              + TokenizerSettings.ADDED
-              + " has the key "
-              + key
-              + " (expected a token's number)",
+          "%s is damaged: %s has the key %s (expected a token's number)".formatted(TokenizerSettings.CONFIG, TokenizerSettings.ADDED, key),
           e);
     }
   }

@@ -154,12 +154,7 @@ public final class TokenizerFolder {
     long size = Files.size(file);
     if (size > MAX_FILE_BYTES) {
       throw new IOException(
-          file
-              + " has "
-              + size
-              + " bytes (expected at most "
-              + MAX_FILE_BYTES
-              + " in a tokenizer's file)");
+          "%s has %s bytes (expected at most %s in a tokenizer's file)".formatted(file, size, MAX_FILE_BYTES));
     }
     return Files.readAllBytes(file);
   }

@@ -15,13 +15,7 @@ final class Slowdowns {
   void add(double from, double until, double factor) {
     if (!(factor >= 1 && from <= until && Double.isFinite(until))) {
       throw new IllegalArgumentException(
-          "factor="
-              + factor
-              + " from "
-              + from
-              + " until "
-              + until
-              + " (expected >= 1, and an end)");
+          "factor=%s from %s until %s (expected >= 1, and an end)".formatted(factor, from, until));
     }
     periods.add(new Period(from, until, factor));
   }

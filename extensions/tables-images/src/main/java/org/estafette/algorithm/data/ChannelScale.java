@@ -19,11 +19,7 @@ public record ChannelScale(List<Double> means, List<Double> deviations) {
     deviations = List.copyOf(deviations);
     if (means.size() != deviations.size() || deviations.stream().anyMatch(d -> !(d > 0))) {
       throw new IllegalArgumentException(
-          "means="
-              + means
-              + ", deviations="
-              + deviations
-              + " (expected equal lengths, deviations > 0)");
+          "means=%s, deviations=%s (expected equal lengths, deviations > 0)".formatted(means, deviations));
     }
   }
 

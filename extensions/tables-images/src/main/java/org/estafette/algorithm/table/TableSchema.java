@@ -31,13 +31,7 @@ public final class TableSchema {
       checkDistinct("category of " + name, categories);
       if (!Double.isFinite(mean) || !Double.isFinite(deviation) || deviation <= 0) {
         throw new IllegalArgumentException(
-            "column "
-                + name
-                + " has mean="
-                + mean
-                + ", deviation="
-                + deviation
-                + " (expected finite numbers, and a deviation above 0)");
+            "column %s has mean=%s, deviation=%s (expected finite numbers, and a deviation above 0)".formatted(name, mean, deviation));
       }
     }
 
@@ -87,11 +81,7 @@ public final class TableSchema {
       List<Column> columns, List<Modality> groups, String label, List<String> classes) {
     if (columns.isEmpty() || classes.size() < 2) {
       throw new IllegalArgumentException(
-          "columns="
-              + columns.size()
-              + ", classes="
-              + classes.size()
-              + " (expected at least one column and two classes)");
+          "columns=%s, classes=%s (expected at least one column and two classes)".formatted(columns.size(), classes.size()));
     }
     this.columns = List.copyOf(columns);
     this.label = label;

@@ -14,11 +14,7 @@ public final class Dense {
   public Dense(double[][] weight, double[] bias) {
     if (weight.length == 0 || weight.length != bias.length) {
       throw new IllegalArgumentException(
-          "a weight of "
-              + weight.length
-              + " rows with "
-              + bias.length
-              + " biases (expected one for each row)");
+          "a weight of %s rows with %s biases (expected one for each row)".formatted(weight.length, bias.length));
     }
     this.weight = weight;
     this.bias = bias;

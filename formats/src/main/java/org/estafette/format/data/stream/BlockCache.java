@@ -236,11 +236,7 @@ final class BlockCache {
         notices.accept(
             Notice.of(
                 Label.WAITING,
-                "for the next block of the corpus"
-                    + cause
-                    + " ("
-                    + waited.toSeconds()
-                    + " s so far)"));
+                "for the next block of the corpus%s (%s s so far)".formatted(cause, waited.toSeconds())));
         due = waited.multipliedBy(4).plus(QUIET);
         told = true;
       }

@@ -80,11 +80,7 @@ public final class TokenCache {
       Platform.current().ownerOnly().createFolders(folder);
     } catch (IOException e) {
       throw new IOException(
-          "cannot cache tokenized text in "
-              + folder
-              + ": "
-              + UnreadableDataException.reason(e)
-              + "; set data.cache to another folder",
+          "cannot cache tokenized text in %s: %s; set data.cache to another folder".formatted(folder, UnreadableDataException.reason(e)),
           e);
     }
     Runnable release = reserve(ready, about);

@@ -60,11 +60,7 @@ public final class PathModel implements Modules {
     if (rules.sizes().size() != plan.shape().paths()
         || rules.sizes().stream().anyMatch(size -> size < 1)) {
       throw new IllegalArgumentException(
-          "shard sizes="
-              + rules.sizes()
-              + " (expected one above 0 for each of "
-              + plan.shape().paths()
-              + " paths)");
+          "shard sizes=%s (expected one above 0 for each of %s paths)".formatted(rules.sizes(), plan.shape().paths()));
     }
     this.plan = plan;
     this.store = store;

@@ -75,11 +75,7 @@ public final class ConfiguredPaths {
     if (!ranges.isEmpty() && end != blocks) {
       throw refusal(
           config,
-          "paths.layers = "
-              + PathsSection.of(config).layers()
-              + " (expected a sum of "
-              + blocks
-              + ", the model's layers)");
+          "paths.layers = %s (expected a sum of %s, the model's layers)".formatted(PathsSection.of(config).layers(), blocks));
     }
     return ranges.isEmpty() ? PathPlan.evenly(blocks, shape.levels()) : List.copyOf(ranges);
   }

@@ -169,11 +169,7 @@ final class RowEncoder {
     if (!unseen.isEmpty()) {
       notices.accept(
           Notice.caution(
-              "the model has not seen "
-                  + listed(unseen)
-                  + " in "
-                  + quoted(known.name())
-                  + ", so those cells count as empty"));
+              "the model has not seen %s in %s, so those cells count as empty".formatted(listed(unseen), quoted(known.name()))));
     }
   }
 

@@ -108,11 +108,7 @@ public final class TableProvider implements RowProvider, FileProvider {
     if (training.rows() < request.shards()) {
       throw new UnreadableDataException(
           request.text("path"),
-          "it has "
-              + count(training.rows(), "row")
-              + " to train on (expected at least "
-              + request.shards()
-              + ", one for each shard)");
+          "it has %s to train on (expected at least %s, one for each shard)".formatted(count(training.rows(), "row"), request.shards()));
     }
     RowTable validation =
         other == null
@@ -286,11 +282,7 @@ public final class TableProvider implements RowProvider, FileProvider {
       for (String name : named) {
         if (TableCells.find(names.stream().distinct().toList(), name) < 0) {
           throw new IllegalArgumentException(
-              "there is no column "
-                  + quoted(name)
-                  + " for --ignore or --categorical (expected one of "
-                  + listed(names)
-                  + ")");
+              "there is no column %s for --ignore or --categorical (expected one of %s)".formatted(quoted(name), listed(names)));
         }
       }
     }
