@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Thrown if a file of a model is missing, corrupt or unsupported; the message names it. */
 public class ModelFileException extends IOException {
-  private static final long serialVersionUID = 1;
-
   public ModelFileException(String message) {
     super(message);
   }

@@ -75,7 +75,7 @@ public enum Reading {
   }
 
   /**
-   * Those in a value of {@link #KEY}.
+   * Parses a value of {@link #KEY}.
    *
    * @throws IllegalArgumentException if it has an unknown word
    */

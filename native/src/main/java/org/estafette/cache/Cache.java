@@ -83,12 +83,15 @@ public final class Cache {
   public record Listed(
       CacheEntry entry, String about, long bytes, Instant lastUsed, boolean inUse) {}
 
-  /** Its thread starts only in processes that map an entry. */
+  /** A holder class, so that the cleaner's thread starts only in processes that map an entry. */
   private static final class Mappings {
     static final Cleaner CLEANER = Cleaner.create();
   }
 
-  /** Others usually hold the lock for much less. */
+  /**
+   * How long to wait silently for the cache's lock; other processes usually hold it much more
+   * briefly.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   /** Tokens leave a quarter of their room to the files of runs, and at most this. */
@@ -153,7 +156,7 @@ public final class Cache {
     }
   }
 
-  /** In bytes; empty if neither this process nor an earlier one has had a run to say it. */
+  /** The bound in bytes; empty if no run has set one, in this process or in an earlier one. */
   public OptionalLong bound() {
     return bound.isPresent() ? bound : CacheFiles.readNumber(boundNote());
   }
@@ -200,8 +203,8 @@ public final class Cache {
   }
 
   /**
-   * Keeps an entry from being removed while this process runs. It soon does without the lock, so
-   * that a process which was stopped with it does not hold up every start.
+   * Keeps an entry from being removed while this process runs. After a short wait it goes on
+   * without the lock, so that a suspended process that holds the lock does not block every start.
    */
   void keep(CacheEntry entry) throws IOException {
     try (Flock _ = CacheLock.tryFor(lockFile(), PATIENCE)) {
@@ -291,7 +294,7 @@ public final class Cache {
     }
   }
 
-  /** Makes up for what was left undone while the entries were measured. */
+  /** Repeats the trimming that was skipped while the entries were being measured. */
   private void trimQuietly() {
     try {
       if (Files.isDirectory(folder)) {

@@ -32,13 +32,16 @@ public final class CacheFiles {
   /** Stands between the name of an entry and a random number while the entry is written. */
   static final String PART = ".part-";
 
-  /** Begins that number, since the locks of a shared folder may hold only on one host. */
+  /**
+   * The random number begins with this mark of the host, since the locks of a shared folder may
+   * hold only on one host.
+   */
   private static final String HOST =
       UserCache.key(Platform.current().machine().name().stream().toList()) + "-";
 
   private static final Pattern WITH_HOST = Pattern.compile(".*\\.part-\\p{XDigit}{32}-.*");
 
-  /** No entry takes longer to write. */
+  /** A part of this age is abandoned, because no entry takes so long to write. */
   private static final Duration ABANDONED = Duration.ofDays(1);
 
   /** A folder with fewer names is quick to list. */

@@ -32,7 +32,7 @@ public enum CacheKind {
   /** Results of checks. They are tiny and slow to get again, so they never make room. */
   CHECKS("digests|jdks|proofs", "[0-9a-f]{32,64}");
 
-  /** More than the result of any check takes. */
+  /** A larger file is not the result of a check. */
   private static final int CHECK_BYTES = 4096;
 
   private final Pattern entry;

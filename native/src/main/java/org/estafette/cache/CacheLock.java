@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * the file system has locks at all. {@link #await} uses a {@link Flock}, as Python does.
  */
 public final class CacheLock implements AutoCloseable {
-  /** Has only the entries that a thread is at, since a run makes any number of them. */
+  /**
+   * Holds only the entries whose lock a thread has or awaits, since a run makes any number of
+   * entries.
+   */
   private static final ConcurrentHashMap<Path, Threads> THREADS = new ConcurrentHashMap<>();
 
   private static final Duration POLL = Duration.ofMillis(50);

@@ -27,7 +27,7 @@ final class Census {
   /** The names that an update reads on average. */
   private static final int NAMES_PER_UPDATE = 32;
 
-  /** Nobody waits for more new entries than this to be measured. */
+  /** If there are more new entries than this, another thread measures them. */
   private static final int MEASURED_AT_ONCE = 256;
 
   private static final Duration OUTDATED = Duration.ofMinutes(1);
@@ -37,7 +37,7 @@ final class Census {
   private final NavigableSet<Measured> byAge = new TreeSet<>(Measured.OLDEST_FIRST);
   private final Map<Path, Long> bytesByFolder = new HashMap<>();
 
-  /** Those whose size may change, and which each update measures again. */
+  /** The entries whose size may change, which each update measures again. */
   private final Set<CacheEntry> growing = new HashSet<>();
 
   /** The names of tokens when they were last measured. */

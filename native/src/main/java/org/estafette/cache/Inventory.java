@@ -68,7 +68,9 @@ record Inventory(Path folder) {
             CacheKind.KERNELS);
   }
 
-  /** Those outside of the bound. Measuring them takes a while. */
+  /**
+   * The PyTorch environments, which do not count towards the bound. Measuring them takes a while.
+   */
   List<Found> engines() {
     Path engines = folder.resolve(ENGINES);
     return CacheFiles.isLink(engines) ? List.of() : in(engines, CacheKind.ENGINE);
@@ -140,7 +142,7 @@ record Inventory(Path folder) {
     return true;
   }
 
-  /** Forgets those that are gone. The caller holds the cache's lock. */
+  /** Forgets the token folders that are gone. The caller holds the cache's lock. */
   void pruneTokenFolders() throws IOException {
     for (Path note : tokenNotes().toList()) {
       if (tokenFolder(note).findAny().isEmpty()) {

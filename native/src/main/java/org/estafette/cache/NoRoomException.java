@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Entries would not fit, even without all that is unused. Nothing was removed. */
 public abstract sealed class NoRoomException extends IOException {
-  private static final long serialVersionUID = 1;
-
   public final long needed;
 
   private NoRoomException(String message, long needed) {
@@ -13,7 +11,10 @@ public abstract sealed class NoRoomException extends IOException {
     this.needed = needed;
   }
 
-  /** Java has only the system's words for it: those of Linux, macOS or an English Windows. */
+  /**
+   * Whether a message reports a full disk. Java gives only the system's words: those of Linux,
+   * macOS or an English Windows.
+   */
   public static boolean isFullDisk(String message) {
     return message.matches(
         "(?s).*(No space left on device|Dis[kc] quota exceeded|not enough space on the disk).*");
@@ -21,8 +22,6 @@ public abstract sealed class NoRoomException extends IOException {
 
   /** Files to fetch exceed the bound. */
   public static final class BeyondBound extends NoRoomException {
-    private static final long serialVersionUID = 1;
-
     /** The bytes of the fetched files that other nodes use. */
     public final long busy;
 
@@ -33,8 +32,6 @@ public abstract sealed class NoRoomException extends IOException {
   }
 
   public static final class BeyondDisk extends NoRoomException {
-    private static final long serialVersionUID = 1;
-
     public final long free;
 
     BeyondDisk(long needed, long free) {

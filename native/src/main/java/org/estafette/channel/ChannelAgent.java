@@ -182,7 +182,8 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       Thread.yield();
     }
     throw new ChannelException(
-        "udp=%s could not be bound within %s (expected a free port)".formatted(address, config.driverTimeout()),
+        "udp=%s could not be bound within %s (expected a free port)"
+            .formatted(address, config.driverTimeout()),
         null);
   }
 

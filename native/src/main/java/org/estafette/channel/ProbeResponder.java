@@ -36,7 +36,8 @@ public final class ProbeResponder implements AutoCloseable {
     } catch (IOException | UnresolvedAddressException e) {
       CloseHelper.quietClose(socket);
       throw new ChannelException(
-          "udp=%s cannot be bound: %s (expected a free port at an address of this machine)".formatted(Endpoint.at(host, port), e.getMessage()),
+          "udp=%s cannot be bound: %s (expected a free port at an address of this machine)"
+              .formatted(Endpoint.at(host, port), e.getMessage()),
           e);
     }
     ProbeResponder responder = new ProbeResponder(socket, run);

@@ -16,7 +16,7 @@ import org.estafette.kernel.Piece;
  * If there are few of these, the blocks are dealt out to several parts. Each part then sums its own
  * gradient of keys and values, and these are added in order.
  */
-final class CpuAttention {
+record CpuAttention(Gemm gemm, AttentionKernels kernels) {
   private static final int BLOCK = AttentionKernels.BLOCK;
 
   /** The longest sequences whose probabilities are kept. */
@@ -32,14 +32,6 @@ final class CpuAttention {
 
   private static final ThreadLocal<PackedExamples> WHOLE =
       ThreadLocal.withInitial(() -> new PackedExamples(0));
-
-  private final Gemm gemm;
-  private final AttentionKernels kernels;
-
-  CpuAttention(Gemm gemm, AttentionKernels kernels) {
-    this.gemm = gemm;
-    this.kernels = kernels;
-  }
 
   static long kept(AttentionShape s) {
     return s.tokens() > KEPT_TOKENS ? 0 : (long) s.sequences() * s.heads() * keptOfHead(s);

@@ -24,7 +24,7 @@ final class CpuDecoderOps implements DecoderOps {
   private final ParallelRowKernels rows;
   private final DecoderKernels kernels;
 
-  /** For the rows of a piece, which are not divided further. */
+  /** The kernels for the rows of a piece, which is not divided further. */
   private final DecoderKernels serial;
 
   CpuDecoderOps(RowKernels rows, DecoderKernels kernels) {

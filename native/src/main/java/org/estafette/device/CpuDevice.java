@@ -1,6 +1,7 @@
 package org.estafette.device;
 
 import static org.estafette.device.OperandChecks.need;
+import static org.estafette.device.OperandChecks.span;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -19,6 +20,7 @@ import org.estafette.kernel.ParallelOuterKernels;
 import org.estafette.kernel.ParallelRowKernels;
 import org.estafette.kernel.RowKernels;
 import org.estafette.kernel.TileGemm;
+import org.estafette.kernel.TiledProduct;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.kernel.WeightKernels;
 import org.estafette.memory.Float32Vector;
@@ -38,15 +40,13 @@ public final class CpuDevice implements Device {
   /** Preferred rows if the weights do not fit: more, so that they are loaded less often. */
   private static final int MANY_ROWS = 1024;
 
-  /** From this width on, products are efficient with half as many, which saves much memory. */
+  /** From this width on, products are efficient with half as many rows, which saves much memory. */
   private static final int WIDE = 512;
 
   private static final OuterKernels FLAT = ParallelOuterKernels.INSTANCE;
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
-  private final CpuProducts exact;
-  private final CpuProducts layers;
-  private final boolean mixed;
+  private final TileGemm layers;
   private final RowKernels rows;
   private final CpuAttention attention;
   private final Gemm gemm;
@@ -64,9 +64,7 @@ public final class CpuDevice implements Device {
    * operands.
    */
   CpuDevice(Gemm gemm, TileGemm layers, RowKernels rows) {
-    this.exact = new CpuProducts(layers.exact());
-    this.layers = new CpuProducts(layers);
-    this.mixed = layers.rounds();
+    this.layers = layers;
     this.rows = new ParallelRowKernels(rows);
     this.gemm = gemm;
     this.scalar = rows.equals(RowKernels.scalar());
@@ -205,20 +203,6 @@ public final class CpuDevice implements Device {
   }
 
   @Override
-  public void multiply(
-      boolean transA,
-      boolean transB,
-      int m,
-      int n,
-      int k,
-      DeviceVector a,
-      DeviceVector b,
-      boolean accumulate,
-      DeviceVector c) {
-    multiplyBlocks(transA, transB, m, n, k, a, transA ? m : k, b, transB ? k : n, accumulate, c, n);
-  }
-
-  @Override
   public void multiplyInFloat32(
       boolean transA,
       boolean transB,
@@ -228,7 +212,8 @@ public final class CpuDevice implements Device {
       DeviceVector a,
       DeviceVector b,
       DeviceVector c) {
-    exact.multiply(transA, transB, m, n, k, a, transA ? m : k, b, transB ? k : n, false, c, n);
+    product(
+        layers.exact(), transA, transB, m, n, k, a, transA ? m : k, b, transB ? k : n, false, c, n);
   }
 
   @Override
@@ -245,22 +230,43 @@ public final class CpuDevice implements Device {
       boolean accumulate,
       DeviceVector c,
       int cWidth) {
-    layers.multiply(transA, transB, m, n, k, a, aWidth, b, bWidth, accumulate, c, cWidth);
+    product(layers, transA, transB, m, n, k, a, aWidth, b, bWidth, accumulate, c, cWidth);
+  }
+
+  private static void product(
+      TileGemm gemm,
+      boolean transA,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      DeviceVector a,
+      int lda,
+      DeviceVector b,
+      int ldb,
+      boolean accumulate,
+      DeviceVector c,
+      int ldc) {
+    long left = need("a", a, transA ? span(k, m, lda) : span(m, k, lda));
+    long right = need("b", b, transB ? span(n, k, ldb) : span(k, n, ldb));
+    long to = need("c", c, span(m, n, ldc));
+    TiledProduct.multiply(
+        gemm, transA, transB, m, n, k, left, lda, right, ldb, accumulate, to, ldc);
   }
 
   @Override
   public FrozenMatrix freeze(List<StoredMatrix> parts) {
-    return layers.freeze(parts);
+    return new CpuFrozenMatrix(layers, parts);
   }
 
   @Override
   public FrozenMatrix stream(List<StoredMatrix> parts) {
-    return layers.stream(parts);
+    return new CpuStreamedMatrix(layers, parts, FrozenMatrix.STREAMED_BYTES);
   }
 
   @Override
   public boolean prefersBfloat16Activations() {
-    return mixed;
+    return layers.rounds();
   }
 
   @Override

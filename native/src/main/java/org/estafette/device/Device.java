@@ -175,7 +175,7 @@ public interface Device extends AutoCloseable {
    * @param transA whether A is stored k×m instead of m×k
    * @param transB whether B is stored n×k instead of k×n
    */
-  void multiply(
+  default void multiply(
       boolean transA,
       boolean transB,
       int m,
@@ -184,7 +184,9 @@ public interface Device extends AutoCloseable {
       DeviceVector a,
       DeviceVector b,
       boolean accumulate,
-      DeviceVector c);
+      DeviceVector c) {
+    multiplyBlocks(transA, transB, m, n, k, a, transA ? m : k, b, transB ? k : n, accumulate, c, n);
+  }
 
   /**
    * As {@link #multiply} without accumulation, but in float32 even if the device computes in mixed

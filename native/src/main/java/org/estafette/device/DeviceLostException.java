@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
  * happened.
  */
 public final class DeviceLostException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   public DeviceLostException(Throwable cause) {
     super(cause.getMessage() + "; this process can no longer use any GPU: restart it", cause);
   }

@@ -5,8 +5,6 @@ package org.estafette.device;
  * amount.
  */
 public final class DeviceMemoryException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   /** The message must name the purpose, the requested and the available bytes. */
   public DeviceMemoryException(String message) {
     super(message);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * matrices are transposed. For one calling thread.
  */
 final class BatchProduct implements ComputeThreads.Work {
-  /** With more rows, transposing them costs what it saves. */
+  /** With more rows than this, transposing A costs as much as it saves. */
   private static final int MAX_ROWS = 96;
 
   /** The library is as quick with a matrix of up to so many weights. */

@@ -273,7 +273,7 @@ public final class BinQuantizer implements Quantizer {
     return ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, block + 4L * part);
   }
 
-  /** It is enough to count the elements of each part. */
+  /** Counts the elements of each part, which gives the sum without decoding the block. */
   @Override
   public double squares(long from, int n, long scratch) {
     if (n < BLOCK) {

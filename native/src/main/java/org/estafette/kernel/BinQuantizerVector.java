@@ -119,7 +119,7 @@ final class BinQuantizerVector {
     }
   }
 
-  /** For one bit, which is what a crowd on slow lines sends. */
+  /** Adds a block of one bit per element, which is what many workers on slow links send. */
   static void add(long block, float factor, long x) {
     FloatVector low = FloatVector.broadcast(FLOATS, BinQuantizer.level(block, 0));
     FloatVector high = FloatVector.broadcast(FLOATS, BinQuantizer.level(block, 1));

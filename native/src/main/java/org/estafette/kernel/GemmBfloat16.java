@@ -1,11 +1,5 @@
 package org.estafette.kernel;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.invoke.MethodHandle;
 import java.util.Locale;
 import java.util.Optional;
@@ -160,23 +154,6 @@ public final class GemmBfloat16 implements TileGemm {
      */
     static final String NAME = "dnnl_gemm_bf16bf16f32";
 
-    static final MethodHandle GEMM =
-        OneDnn.function(
-            NAME,
-            FunctionDescriptor.of(
-                JAVA_INT,
-                JAVA_BYTE,
-                JAVA_BYTE,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_FLOAT,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_FLOAT,
-                JAVA_LONG,
-                JAVA_LONG));
+    static final MethodHandle GEMM = OneDnn.gemm(NAME);
   }
 }

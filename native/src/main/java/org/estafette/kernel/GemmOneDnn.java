@@ -1,11 +1,5 @@
 package org.estafette.kernel;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
-import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
-
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.Locale;
@@ -15,7 +9,10 @@ import org.estafette.platform.Platform;
 final class GemmOneDnn implements Gemm {
   static final String NAME = "onednn";
 
-  /** Products with at most this inner dimension stay on the stack and save two system calls. */
+  /**
+   * Up to this inner dimension, a product needs no blocking of profiler signals, which saves two
+   * system calls.
+   */
   private static final int SIGNAL_SAFE = 64;
 
   /** Rows whose stride is a multiple of this many elements displace each other in the cache. */
@@ -24,7 +21,7 @@ final class GemmOneDnn implements Gemm {
   /** A copy pays only if the product reads each of its elements so often. */
   private static final int MIN_REUSE = 16;
 
-  /** Fewer rows do not displace each other. */
+  /** An operand with fewer rows is not copied, because its rows do not displace each other. */
   private static final int MIN_COPIED_ROWS = 32;
 
   /** Rows that are copied at a time, which bounds the copies of a tile to 1 MB. */
@@ -199,23 +196,6 @@ final class GemmOneDnn implements Gemm {
 
   /** Linked on first use. A static final, so that the JIT treats the handle as a constant. */
   private static final class Library {
-    static final MethodHandle SGEMM =
-        OneDnn.function(
-            "dnnl_sgemm",
-            FunctionDescriptor.of(
-                JAVA_INT,
-                JAVA_BYTE,
-                JAVA_BYTE,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_FLOAT,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_LONG,
-                JAVA_FLOAT,
-                JAVA_LONG,
-                JAVA_LONG));
+    static final MethodHandle SGEMM = OneDnn.gemm("dnnl_sgemm");
   }
 }

@@ -39,7 +39,8 @@ final class GemmOpenBlas {
         | ExceptionInInitializerError
         | NoClassDefFoundError e) {
       throw new GemmUnavailableException(
-          "OpenBLAS in %s cannot be loaded (%s).".formatted(file.getParent(), GemmUnavailableException.rootMessage(e)),
+          "OpenBLAS in %s cannot be loaded (%s)."
+              .formatted(file.getParent(), GemmUnavailableException.rootMessage(e)),
           e);
     }
   }

@@ -1,6 +1,9 @@
 package org.estafette.kernel;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.estafette.platform.Libraries.Bundled.ONE_DNN;
 
 import java.lang.foreign.Arena;
@@ -37,7 +40,8 @@ final class OneDnn {
       ensureOneThread();
     } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
       throw new GemmUnavailableException(
-          "oneDNN in %s cannot be loaded (%s).".formatted(libraries, GemmUnavailableException.rootMessage(e)),
+          "oneDNN in %s cannot be loaded (%s)."
+              .formatted(libraries, GemmUnavailableException.rootMessage(e)),
           e);
     }
     loaded = true;
@@ -45,6 +49,27 @@ final class OneDnn {
 
   static MethodHandle function(String name, FunctionDescriptor descriptor) {
     return Linker.nativeLinker().downcallHandle(Library.SYMBOLS.findOrThrow(name), descriptor);
+  }
+
+  /** Links a matrix product that has the signature of {@code dnnl_sgemm}. */
+  static MethodHandle gemm(String name) {
+    return function(
+        name,
+        FunctionDescriptor.of(
+            JAVA_INT,
+            JAVA_BYTE,
+            JAVA_BYTE,
+            JAVA_LONG,
+            JAVA_LONG,
+            JAVA_LONG,
+            JAVA_FLOAT,
+            JAVA_LONG,
+            JAVA_LONG,
+            JAVA_LONG,
+            JAVA_LONG,
+            JAVA_FLOAT,
+            JAVA_LONG,
+            JAVA_LONG));
   }
 
   /** Whether the library may use these instructions of x86: a {@code dnnl_cpu_isa_t}. */
@@ -79,7 +104,10 @@ final class OneDnn {
 
     static final SymbolLookup SYMBOLS = open();
 
-    /** Of the OpenMP runtime that oneDNN actually uses, which need not be the bundled one. */
+    /**
+     * The function of the OpenMP runtime that oneDNN actually uses, which need not be the bundled
+     * one.
+     */
     static final MethodHandle SET_THREADS =
         Linker.nativeLinker()
             .downcallHandle(

@@ -4,13 +4,7 @@ package org.estafette.kernel;
  * {@link DecoderKernels} on the {@link ComputeThreads}. Those for one row stay on the calling
  * thread.
  */
-public final class ParallelDecoderKernels implements DecoderKernels {
-  private final DecoderKernels kernels;
-
-  public ParallelDecoderKernels(DecoderKernels kernels) {
-    this.kernels = kernels;
-  }
-
+public record ParallelDecoderKernels(DecoderKernels kernels) implements DecoderKernels {
   @Override
   public void rmsNorm(
       long out, long rstd, long in, long gamma, int rows, int width, float epsilon) {

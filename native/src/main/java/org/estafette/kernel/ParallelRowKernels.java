@@ -6,15 +6,9 @@ import java.lang.foreign.ValueLayout;
  * {@link RowKernels} on the {@link ComputeThreads}. The product of a row and the softmax stay on
  * the calling thread, because they are parts of larger pieces.
  */
-public final class ParallelRowKernels implements RowKernels {
+public record ParallelRowKernels(RowKernels kernels) implements RowKernels {
   /** Every piece of {@link #addToRows} reads all indices, so there must not be too many. */
   private static final int MAX_TABLE_PIECES = 32;
-
-  private final RowKernels kernels;
-
-  public ParallelRowKernels(RowKernels kernels) {
-    this.kernels = kernels;
-  }
 
   @Override
   public String name() {

@@ -67,7 +67,7 @@ public final class RandomOperands implements AutoCloseable {
     allocate(4, true).set(JAVA_FLOAT, 0, (float) value);
   }
 
-  /** The same, but all 64 bits are compared. */
+  /** Notes what a kernel has returned, so that all 64 bits are compared. */
   void exactResult(double value) {
     allocate(8, false).set(JAVA_DOUBLE, 0, value);
   }

@@ -71,7 +71,7 @@ public final class TiledProduct {
     product.run(gemm, transA, transB, m, n, k, a, lda, product.floats, accumulate, c, ldc);
   }
 
-  /** The same for dense A and C, and weights as they are stored. */
+  /** The product for dense A and C, and for weights B as they are stored. */
   public static void multiply(
       TileGemm gemm,
       boolean transB,
@@ -85,7 +85,10 @@ public final class TiledProduct {
     OF_THREAD.get().run(gemm, false, transB, m, n, k, a, k, b, accumulate, c, n);
   }
 
-  /** The same for A and C with these distances between their rows. */
+  /**
+   * The product for weights B as they are stored, where the rows of A and C are {@code lda} and
+   * {@code ldc} elements apart.
+   */
   public static void multiply(
       TileGemm gemm,
       boolean transB,

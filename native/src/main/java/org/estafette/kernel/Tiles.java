@@ -26,7 +26,10 @@ final class Tiles {
   /** Multiplications per tile, so that the products of small models are not divided. */
   private static final long MIN_WORK = 12 << 20;
 
-  /** The same for products as narrow as an adapter, which are bound by memory. */
+  /**
+   * The least multiplications per tile for products as narrow as an adapter, which are bound by
+   * memory.
+   */
   private static final long MIN_NARROW_WORK = 1 << 20;
 
   private static final int NARROW = 64;

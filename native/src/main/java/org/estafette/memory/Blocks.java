@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 // No finally block is needed around the fences: if a kernel throws, nothing uses the memory
 // afterwards.
-@SuppressWarnings("ReachabilityFenceUsage")
 public final class Blocks {
   /** Elements of a block. The last one of a tensor may have fewer. */
   public static final int SIZE = BinQuantizer.BLOCK;

@@ -69,7 +69,7 @@ public final class Coverage {
     return (at >= 0 ? at : -at - 2) % 2 == 0;
   }
 
-  /** Its elements among the first {@code length}. */
+  /** The covered elements among the first {@code length}. */
   public Coverage within(long length) {
     return end() <= length ? this : rest(length).rest(length);
   }

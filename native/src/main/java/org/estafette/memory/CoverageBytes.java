@@ -18,7 +18,7 @@ public final class CoverageBytes {
   private static final int MAX_RANGES = 1 << 20;
   private static final int MAX_TRIPLE_BYTES = 1 << 16;
 
-  /** No gap or length comes near it, and no sum of them overflows. */
+  /** The bits of a number: no gap or length needs so many, and no sum of such numbers overflows. */
   private static final int MAX_BITS = 42;
 
   private CoverageBytes() {}

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 // No finally block is needed around the fences: if a kernel throws, nothing uses the memory
 // afterwards.
 @API(status = API.Status.STABLE)
-@SuppressWarnings("ReachabilityFenceUsage")
 public final class Float32Vector implements FlatVector {
   private static final ValueLayout.OfFloat F32 = ValueLayout.JAVA_FLOAT;
   private static final ParallelOuterKernels KERNELS = ParallelOuterKernels.INSTANCE;
@@ -65,7 +64,8 @@ public final class Float32Vector implements FlatVector {
     }
     if (segment.byteSize() % Float.BYTES != 0 || segment.address() % Float.BYTES != 0) {
       throw new IllegalArgumentException(
-          "segment: address=%s, bytes=%s (expected multiples of %s)".formatted(segment.address(), segment.byteSize(), Float.BYTES));
+          "segment: address=%s, bytes=%s (expected multiples of %s)"
+              .formatted(segment.address(), segment.byteSize(), Float.BYTES));
     }
     return new Float32Vector(segment);
   }
@@ -88,7 +88,8 @@ public final class Float32Vector implements FlatVector {
   public Float32Vector view(TensorSpec spec) {
     if (spec.offset() + spec.size() > length) {
       throw new IllegalArgumentException(
-          "tensor %s: offset=%s, size=%s (expected to end within length=%s)".formatted(spec.name(), spec.offset(), spec.size(), length));
+          "tensor %s: offset=%s, size=%s (expected to end within length=%s)"
+              .formatted(spec.name(), spec.offset(), spec.size(), length));
     }
     return new Float32Vector(
         segment.asSlice(spec.offset() * Float.BYTES, spec.size() * Float.BYTES));

@@ -20,8 +20,6 @@ public final class LeakDetection implements AutoCloseable {
 
   /** Carries the stack trace of the call that took a lease; never thrown. */
   private static final class LeaseTrace extends Throwable {
-    private static final long serialVersionUID = 1;
-
     LeaseTrace(String pool) {
       super("pool " + pool + ", thread " + Thread.currentThread().getName());
     }

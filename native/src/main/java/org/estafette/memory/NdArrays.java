@@ -43,7 +43,8 @@ public final class NdArrays {
     }
     if (size != vector.length() || size == 0) {
       throw new IllegalArgumentException(
-          "shape=%s (expected a product of length=%s, and at least one element)".formatted(java.util.Arrays.toString(shape), vector.length()));
+          "shape=%s (expected a product of length=%s, and at least one element)"
+              .formatted(java.util.Arrays.toString(shape), vector.length()));
     }
     DataBuffer buffer =
         Nd4j.createBuffer(

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 // No finally block is needed around the fences: if a kernel throws, nothing uses the memory
 // afterwards.
-@SuppressWarnings("ReachabilityFenceUsage")
 public final class PackedVector implements ReadableVector {
   private static final OuterKernels KERNELS = OuterKernels.best();
 
@@ -196,7 +195,6 @@ public final class PackedVector implements ReadableVector {
   }
 
   /** Makes all its values zero, for which not every quantizer has bytes of zero. */
-  @SuppressWarnings("restricted")
   public void clear() {
     blocks.each((span, index, _, n, scratch) -> {
       MemorySegment.ofAddress(scratch).reinterpret((long) Float.BYTES * n).fill((byte) 0);

@@ -43,7 +43,6 @@ public final class Pages {
 
   /** Frees the vector's memory if it is large. Its values are undefined afterwards. */
   // No finally block is needed around the fence: if the call throws, nothing uses the memory.
-  @SuppressWarnings("ReachabilityFenceUsage")
   public static void release(FlatVector vector) {
     if (vector instanceof Float32Vector f
         && releases(f.segment().byteSize())

@@ -93,7 +93,8 @@ public final class VectorPool {
     Lease lease = tryLease();
     if (lease == null) {
       throw new IllegalStateException(
-          "pool %s: all %s vectors are leased (close leases sooner, or raise the capacity)".formatted(name, capacity));
+          "pool %s: all %s vectors are leased (close leases sooner, or raise the capacity)"
+              .formatted(name, capacity));
     }
     return lease;
   }

@@ -95,7 +95,7 @@ final class AccessLists {
         + "\"";
   }
 
-  /** Those who have any of these permissions. */
+  /** The users and groups that have any of these permissions. */
   private static List<UserPrincipal> allowed(Path path, Set<AclEntryPermission> permissions)
       throws IOException {
     AclFileAttributeView view = Files.getFileAttributeView(path, AclFileAttributeView.class);

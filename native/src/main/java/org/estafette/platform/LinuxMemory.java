@@ -58,7 +58,10 @@ final class LinuxMemory implements MainMemory {
         : OptionalLong.of(own.getAsLong() + value(status, "RssShmem:").orElse(0));
   }
 
-  /** By all processes of this one's control group, of version 1 or 2; 0 if unknown. */
+  /**
+   * The bytes held by all processes of this process's control group, of version 1 or 2; 0 if
+   * unknown.
+   */
   private long heldByContainer() {
     for (String line : lines(root.resolve("proc/self/cgroup"))) {
       String[] fields = line.split(":", 3);

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 /**
  * Main memory on macOS. Its "free" memory is always small, because it fills the rest with files.
  */
-final class MacMemory implements MainMemory {
+record MacMemory(SystemCalls system) implements MainMemory {
   private static final int HOST_VM_INFO64 = 4;
 
   // struct vm_statistics64, in 32-bit words. The free pages include the speculative ones, and so do
@@ -28,12 +28,6 @@ final class MacMemory implements MainMemory {
   private static final int FOOTPRINT = 9;
   private static final int USAGE_WORDS = 18;
   private static final int MAX_RESIDENT = 4;
-
-  private final SystemCalls system;
-
-  MacMemory(SystemCalls system) {
-    this.system = system;
-  }
 
   @Override
   public long available() {

@@ -61,7 +61,7 @@ public final class Machine {
     return known.or(Machine::resolvedName);
   }
 
-  /** The same for all processes until the machine restarts: its boot id, or else its name. */
+  /** An id that all processes share until the machine restarts: its boot id, or else its name. */
   public String boot() {
     Optional<String> id =
         switch (os) {
@@ -73,8 +73,9 @@ public final class Machine {
   }
 
   /**
-   * Tells a file from those that have its path in another container or at another time: by device
-   * and inode, or on Windows by the time of its creation. What is unknown is a dash.
+   * Identifies a file, so that it differs from files with the same path in another container or at
+   * another time: by device and inode, or on Windows by the time of its creation. An unknown part
+   * is a dash.
    */
   public String instanceOf(Path file) {
     return os == Platform.Os.WINDOWS

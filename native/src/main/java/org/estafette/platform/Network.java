@@ -162,7 +162,7 @@ public final class Network {
     return granted(wanted, StandardSocketOptions.SO_RCVBUF);
   }
 
-  /** The same for its send buffer. */
+  /** The send buffer that the system grants a socket which asks for this size. */
   public int sendBuffer(int wanted) {
     return granted(wanted, StandardSocketOptions.SO_SNDBUF);
   }

@@ -198,7 +198,8 @@ public final class OwnerOnly {
     Set<PosixFilePermission> granted = Files.getPosixFilePermissions(file);
     return folder == null || !exposed(granted, Files.isWritable(folder))
         ? null
-        : "%s has permissions %s (expected rw-------); chmod 600 %s".formatted(file, PosixFilePermissions.toString(granted), file);
+        : "%s has permissions %s (expected rw-------); chmod 600 %s"
+            .formatted(file, PosixFilePermissions.toString(granted), file);
   }
 
   /**

@@ -31,7 +31,7 @@ public record Platform(Os os, Cpu cpu) {
   public static final Platform MACOS_ARM64 = new Platform(Os.MACOS, Cpu.ARM64);
   public static final Platform WINDOWS_X86_64 = new Platform(Os.WINDOWS, Cpu.X86_64);
 
-  /** Those that have a release, with native libraries. */
+  /** The platforms that have a release, with native libraries. */
   public static final List<Platform> RELEASED =
       List.of(LINUX_X86_64, LINUX_ARM64, MACOS_ARM64, WINDOWS_X86_64);
 

@@ -30,7 +30,10 @@ public final class ProfilerSignals {
     /** A {@code sigset_t}: bit n − 1 stands for signal n. */
     private static final MemorySegment SIGNALS = Arena.global().allocate(JAVA_LONG, 16);
 
-    /** Acts on the calling thread, like pthread_sigmask, which libc has only since glibc 2.32. */
+    /**
+     * The function {@code sigprocmask}, which acts on the calling thread as {@code pthread_sigmask}
+     * does. The latter is in libc only since glibc 2.32.
+     */
     private static final MethodHandle MASK =
         Linker.nativeLinker()
             .downcallHandle(
@@ -48,12 +51,12 @@ public final class ProfilerSignals {
     this.masks = masks;
   }
 
-  /** Blocks them for the calling thread. */
+  /** Blocks the signals for the calling thread. */
   public void block() {
     mask(BLOCK);
   }
 
-  /** Also delivers those that arrived meanwhile. */
+  /** Unblocks the signals, which also delivers those that arrived meanwhile. */
   public void unblock() {
     mask(UNBLOCK);
   }

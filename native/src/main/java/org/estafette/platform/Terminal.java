@@ -54,7 +54,10 @@ public final class Terminal {
     return foreground > 0 && foreground != system.call("getpgrp");
   }
 
-  /** A console of Windows prints them as text until it is asked not to, and an old one refuses. */
+  /**
+   * A console of Windows prints escape sequences as text until it is asked to interpret them, and
+   * an old console refuses.
+   */
   boolean enableEscapeSequences() {
     if (!windows) {
       return true;

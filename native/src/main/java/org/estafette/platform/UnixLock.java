@@ -54,7 +54,6 @@ final class UnixLock implements Flock {
     }
   }
 
-  @SuppressWarnings("restricted")
   private static MethodHandle function(String name, MemoryLayout... parameters) {
     Linker linker = Linker.nativeLinker();
     return linker.downcallHandle(

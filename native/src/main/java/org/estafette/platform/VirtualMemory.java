@@ -93,7 +93,6 @@ public final class VirtualMemory {
         link("munmap", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG));
   }
 
-  /** The same for madvise. */
   private static final class Advice {
     static final MethodHandle MADVISE =
         link("madvise", FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT));

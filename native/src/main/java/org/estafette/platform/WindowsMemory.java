@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 
 /** Main memory on Windows. */
-final class WindowsMemory implements MainMemory {
+record WindowsMemory(SystemCalls system) implements MainMemory {
   private static final int QUERY_LIMITED_INFORMATION = 0x1000;
 
   // MEMORYSTATUSEX, in 64-bit words.
@@ -22,12 +22,6 @@ final class WindowsMemory implements MainMemory {
   private static final int PEAK_WORKING_SET = 1;
   private static final int WORKING_SET = 2;
   private static final int PRIVATE = 9;
-
-  private final SystemCalls system;
-
-  WindowsMemory(SystemCalls system) {
-    this.system = system;
-  }
 
   /** Windows does not overcommit, so an allocation also fails when it cannot commit any more. */
   @Override
@@ -74,7 +68,7 @@ final class WindowsMemory implements MainMemory {
     }
   }
 
-  /** These structures begin with their own size. */
+  /** Allocates one of the Windows structures that begin with their own size. */
   private static MemorySegment sized(Arena arena, int words) {
     MemorySegment structure = arena.allocate(JAVA_LONG, words);
     structure.set(JAVA_INT, 0, (int) structure.byteSize());

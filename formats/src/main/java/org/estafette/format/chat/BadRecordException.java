@@ -2,8 +2,6 @@ package org.estafette.format.chat;
 
 /** Thrown if records cannot be trained on; the message has their positions. */
 public final class BadRecordException extends Exception {
-  private static final long serialVersionUID = 1;
-
   private final String file;
 
   BadRecordException(String file, String message) {

@@ -17,7 +17,7 @@ final class BadRecords {
 
   private static final int MAX_LISTED_IF_SKIPPED = 5;
 
-  /** So many places are named for a field that is empty. */
+  /** The most places that a message names for an empty field. */
   private static final int MAX_PLACES = 5;
 
   private sealed interface Fault {

@@ -131,7 +131,6 @@ public final class FieldNames {
     return !reading.contains(Reading.UNDECODED_JSON);
   }
 
-  /** The same without the user's names. */
   FieldNames usual() {
     return new FieldNames("", reading, problems);
   }

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class Marks {
   private static final List<String> BASIC_NAMES = List.of("weight", "train");
 
-  /** With those of Axolotl, ms-swift, slime and some data sets in ShareGPT's shape. */
+  /**
+   * The names of the mark, including those of Axolotl, ms-swift, slime and some data sets in
+   * ShareGPT's shape.
+   */
   static final List<String> NAMES =
       List.of(
           "weight",

@@ -15,7 +15,10 @@ final class PythonLiteral {
 
   private PythonLiteral() {}
 
-  /** The same in JSON, with strings in either kind of quotes. Other text comes out as no JSON. */
+  /**
+   * Translates a Python literal to JSON. Strings may have either kind of quotes; any other text
+   * gives invalid JSON.
+   */
   static String toJson(String python) {
     StringBuilder json = new StringBuilder();
     for (int i = 0; i < python.length(); ) {

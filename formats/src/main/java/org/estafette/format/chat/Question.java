@@ -34,7 +34,7 @@ public record Question(
     String array,
     Map<String, @Nullable Object> columns)
     implements Example.Origin {
-  /** Long enough for the whole answer to be marked. */
+  /** A context length at which no answer is cut. */
   private static final int ANY_CONTEXT = 1 << 24;
 
   /**

@@ -16,7 +16,7 @@ import org.estafette.format.tokenizer.jinja.Rendering.Span;
  * together. Reasoning that the template removes is put back. Without any, the model learns to close
  * a block that the prompt opens.
  */
-final class ServedAnswers {
+record ServedAnswers(ChatRenderer renderer, AssistantTurns turns) {
   /** Characters in which two prompts must end alike to have the same header. */
   private static final int HEADER_END = 3;
 
@@ -24,14 +24,6 @@ final class ServedAnswers {
 
   /** The text of one example, with the answers in it that are learned. */
   record Passage(String text, List<Answer> answers) {}
-
-  private final ChatRenderer renderer;
-  private final AssistantTurns turns;
-
-  ServedAnswers(ChatRenderer renderer, AssistantTurns turns) {
-    this.renderer = renderer;
-    this.turns = turns;
-  }
 
   /**
    * The fewest texts that hold all learned answers, in the chat's order.

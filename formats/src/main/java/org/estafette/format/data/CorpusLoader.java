@@ -14,8 +14,8 @@ import org.estafette.format.data.token.TokenSplits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides text and token files into training and validation data. That for {@link
- * Reading#WHOLE_DOCUMENTS} is a service.
+ * Divides text and token files into training and validation data. The loader for {@link
+ * Reading#WHOLE_DOCUMENTS} is found as a service.
  */
 public interface CorpusLoader {
   static CorpusLoader of(DatasetRequest request) {

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.RowProvider;
@@ -138,7 +137,9 @@ public final class DataFiles {
       return all;
     }
     FolderLayout whole = new FolderLayout(all, options);
-    Set<String> used = inUse(whole, use);
+    SplitFiles before = whole.splits().usedFor(use);
+    Set<String> used = new HashSet<>(before.training());
+    used.addAll(before.validation());
     if (used.size() == all.size()) {
       return all;
     }
@@ -147,7 +148,6 @@ public final class DataFiles {
         all.stream().map(f -> used.contains(f.name()) ? f : empty(f)).toList();
     for (List<DocumentCandidate> copy : emptied ? List.of(some, padded) : List.of(some)) {
       FolderLayout part = new FolderLayout(copy, options);
-      SplitFiles before = whole.splits().usedFor(use);
       SplitFiles after = part.splits().usedFor(use);
       // A folder with nothing but plain text for training is read by another reader.
       boolean plain =
@@ -167,12 +167,6 @@ public final class DataFiles {
   private static DocumentCandidate empty(DocumentCandidate file) {
     return new DocumentCandidate(
         file.name(), 0, file.changed(), () -> new byte[0], InputStream::nullInputStream);
-  }
-
-  private static Set<String> inUse(FolderLayout layout, SplitUse use) {
-    SplitFiles splits = layout.splits().usedFor(use);
-    return new HashSet<>(
-        Stream.concat(splits.training().stream(), splits.validation().stream()).toList());
   }
 
   /** Into how many sources some files of a folder fall. */

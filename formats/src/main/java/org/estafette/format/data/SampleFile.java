@@ -93,7 +93,10 @@ public final class SampleFile {
             });
   }
 
-  /** Opens such a file of {@link StoredRows}, from its rows for training and for validation. */
+  /**
+   * Opens a sample file of {@link StoredRows}; {@code open} gets the rows for training and for
+   * validation.
+   */
   public static Dataset readRows(
       DatasetRequest request, int width, int classes, BiFunction<RowTable, RowTable, Dataset> open)
       throws IOException {

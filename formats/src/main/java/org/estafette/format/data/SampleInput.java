@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * at other content than is asked for.
  */
 final class SampleInput {
-  /** The readers of JSON allow no deeper values either. */
+  /** The deepest nesting of a value, which is also the limit of the JSON readers. */
   private static final int MAX_DEPTH = 1000;
 
   private final MemorySegment file;

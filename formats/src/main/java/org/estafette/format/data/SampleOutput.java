@@ -23,7 +23,7 @@ final class SampleOutput extends DataOutputStream {
     super(new BufferedOutputStream(out, CHUNK));
   }
 
-  /** In the form of a {@link TokenArray}, so that the reader can map them. */
+  /** Writes tokens in the layout of a {@link TokenArray}, so that the reader can map them. */
   void writeTokens(TokenArray tokens, int vocabulary) throws IOException {
     writeLong(tokens.length());
     for (long at = 0; at < tokens.length(); at += CHUNK) {
@@ -66,7 +66,10 @@ final class SampleOutput extends DataOutputStream {
     }
   }
 
-  /** A value of a record, with its type. A reward function gets any other type as text too. */
+  /**
+   * Writes a value of a record with its type. Other types are written as text, which is how a
+   * reward function gets them anyway.
+   */
   void writeValue(@Nullable Object value) throws IOException {
     switch (value) {
       case null -> writeByte('0');
@@ -114,7 +117,7 @@ final class SampleOutput extends DataOutputStream {
     };
   }
 
-  /** In UTF-16, which also keeps half a surrogate pair. */
+  /** Writes UTF-16, because UTF-8 cannot hold half a surrogate pair. */
   private void writeText(String text) throws IOException {
     writeInt(text.length());
     writeChars(text);

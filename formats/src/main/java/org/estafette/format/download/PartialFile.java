@@ -91,7 +91,7 @@ public final class PartialFile implements AutoCloseable {
     return length;
   }
 
-  /** Drops them, because the source cannot go on from there. */
+  /** Drops the bytes received so far, because the source cannot go on from there. */
   public void clear() {
     Uncheck.run(() -> out.truncate(0));
     digest = transfer.newDigest();

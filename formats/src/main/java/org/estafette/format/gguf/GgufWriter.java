@@ -38,7 +38,7 @@ final class GgufWriter {
   interface Rows {
     void read(int row, float[] into) throws IOException;
 
-    /** The same in another order, in which each row is read from the one given for it. */
+    /** These rows in another order; {@code source} gives the row from which each is read. */
     default Rows reordered(IntUnaryOperator source) {
       return (row, into) -> read(source.applyAsInt(row), into);
     }

@@ -31,7 +31,7 @@ final class ListedConversion {
 
   private final ModelArchitecture form;
 
-  /** Those of the text model, named as if it stood alone. */
+  /** The tensors of the text model, named as if it stood alone. */
   private final Map<String, TensorSpec> tensors = new LinkedHashMap<>();
 
   /** The settings of the text model. */

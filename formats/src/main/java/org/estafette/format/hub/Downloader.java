@@ -21,7 +21,7 @@ import org.estafette.platform.Flock;
 
 /** Brings files of one commit into the cache. A file appears there only with the right hash. */
 final class Downloader {
-  /** As in huggingface_hub. A mirror may serve larger files, so they are still tried. */
+  /** The limit of huggingface_hub. A mirror may serve larger files, so they are still tried. */
   private static final long MAX_HTTP_BYTES = 50_000_000_000L;
 
   private final HubName pinned;
@@ -125,7 +125,6 @@ final class Downloader {
                 Sizes.bytes(bytes))));
   }
 
-  @SuppressWarnings("try") // The lock is only held.
   private void fetch(RemoteFile file) throws IOException {
     Notice waiting =
         Notice.of(Label.DOWNLOAD, "waiting for another program that downloads " + file.name());

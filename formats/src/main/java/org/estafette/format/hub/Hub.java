@@ -69,12 +69,14 @@ public final class Hub {
     return new Hub(HubSettings.ofProcess(), System.err);
   }
 
-  /** The same without the user's token, for what another machine has chosen. */
+  /** This client without the user's token, for names that another machine has chosen. */
   public Hub anonymous() {
     return new Hub(settings.anonymous(), progress, hasStandIn);
   }
 
-  /** The same for a machine that can get the data from another, and so does not wait for long. */
+  /**
+   * This client for a machine that can get the data from another, and so does not wait for long.
+   */
   public Hub withStandIn() {
     return new Hub(settings, progress, true);
   }

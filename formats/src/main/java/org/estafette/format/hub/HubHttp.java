@@ -117,7 +117,7 @@ final class HubHttp implements AutoCloseable {
     this.client = withToken.client;
   }
 
-  /** The same without the token. Closing one closes both. */
+  /** This client without the token. Closing either client closes both. */
   HubHttp anonymous() {
     return new HubHttp(this);
   }

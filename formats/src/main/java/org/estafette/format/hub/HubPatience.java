@@ -12,7 +12,10 @@ import org.estafette.notice.Notice;
 
 /** Waits for the Hub twice as long each time, or as long as it asks, and gives up after a time. */
 final class HubPatience implements Retries.Patience {
-  /** For a request that there is no way around. The Hub counts them in windows of five minutes. */
+  /**
+   * The patience for a request without an alternative. The Hub counts requests in windows of five
+   * minutes.
+   */
   static final Duration LONG = Duration.ofMinutes(10);
 
   /** The patience if the cache or another machine can stand in for the Hub. */

@@ -21,7 +21,10 @@ final class RangePatience {
   /** A wait is reported from this length on, and again whenever it is four times as long. */
   private static final Duration QUIET = Duration.ofSeconds(1);
 
-  /** If another machine can stand in, this is still better than fetching a block again. */
+  /**
+   * The patience if another machine can stand in; waiting so long is still better than fetching a
+   * block again.
+   */
   private static final Duration WITH_STAND_IN = Duration.ofMinutes(2);
 
   /** One wrong answer must not end a run. */

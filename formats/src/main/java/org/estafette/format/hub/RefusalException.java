@@ -4,8 +4,6 @@ import org.estafette.format.ModelFileException;
 
 /** The Hub does not give a model to this user, who may still have it in the cache. */
 final class RefusalException extends ModelFileException {
-  private static final long serialVersionUID = 1;
-
   private final String answer;
 
   /**

@@ -163,7 +163,7 @@ public final class Snapshot {
     fetchListed(files);
   }
 
-  /** The same for files that the commit is known to have. */
+  /** Fetches files that the commit is known to have. */
   void fetchListed(Collection<String> files) throws IOException {
     List<String> needed = new ArrayList<>();
     for (String file : files) {
@@ -189,8 +189,6 @@ public final class Snapshot {
 
   /** The commit may have a file, but the cache does not. */
   static final class NotCachedException extends IOException {
-    private static final long serialVersionUID = 1;
-
     NotCachedException(String file) {
       super(file);
     }

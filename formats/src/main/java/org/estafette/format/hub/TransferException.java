@@ -7,8 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The network or the server failed, which says nothing about the model. */
 final class TransferException extends IOException {
-  private static final long serialVersionUID = 1;
-
   enum Reach {
     /** A proxy refuses the password, or a certificate is not trusted. Waiting does not help. */
     BARRED,

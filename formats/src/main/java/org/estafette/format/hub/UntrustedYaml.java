@@ -28,7 +28,7 @@ import org.yaml.snakeyaml.resolver.Resolver;
  * as written, because subsets have names such as {@code no} and {@code 1.10}.
  */
 final class UntrustedYaml {
-  /** In characters, both as written and with every alias expanded. */
+  /** The limit on a document's characters, both as written and with every alias expanded. */
   private static final int MAX_SIZE = 3_000_000;
 
   private static final int MAX_DEPTH = 40;

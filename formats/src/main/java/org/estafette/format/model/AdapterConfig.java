@@ -251,7 +251,7 @@ public final class AdapterConfig {
     return layout(model, form, form.moduleNames());
   }
 
-  /** The same with other names of the modules, such as those inside a multimodal model. */
+  /** The layout for other names of the modules, such as those inside a multimodal model. */
   public LoraLayout layout(Layout model, ModelArchitecture form, UnaryOperator<String> names) {
     List<String> ends = List.of(form.table(), form.head());
     return layout(model, form.isTransposed(), names, form::isTable, ends);

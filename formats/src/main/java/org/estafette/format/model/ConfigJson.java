@@ -75,7 +75,7 @@ final class ConfigJson {
     return new ConfigJson(all);
   }
 
-  /** The same with the values of another in place of its own. */
+  /** This configuration, with the values of another in place of its own. */
   ConfigJson with(ConfigJson other) {
     ObjectNode all = JsonNodeFactory.instance.objectNode();
     root.properties().forEach(entry -> all.set(entry.getKey(), entry.getValue()));

@@ -33,7 +33,10 @@ public record FileDigests(Map<String, String> sha256) {
   private static final List<String> VOCABULARY =
       List.of("tokenizer.json", "vocab.json", "merges.txt");
 
-  /** These and the settings, which decide on special tokens and on how text is split. */
+  /**
+   * The files of the vocabulary, and the settings that decide on special tokens and on how text is
+   * split.
+   */
   private static final List<String> TOKENIZER =
       Stream.concat(
               VOCABULARY.stream(),

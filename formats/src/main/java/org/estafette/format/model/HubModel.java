@@ -30,7 +30,7 @@ public final class HubModel {
     return name == null ? location : fetch(name).folder();
   }
 
-  /** The same without asking the Hub; null for a name that the cache lacks. */
+  /** The folder of a model, without asking the Hub; null for a name that the cache lacks. */
   public static @Nullable Path cachedFolder(Path location) throws IOException {
     HubName name = HubName.of(location);
     return name == null ? location : Hub.cachedFolder(name);

@@ -14,15 +14,11 @@ public final class MistralFamily implements Family {
 
   @Override
   public Map<String, Object> defaults() {
-    return Map.of(
-        "intermediate_size",
-        14336,
-        "num_key_value_heads",
-        8,
-        "max_position_embeddings",
-        131072,
-        "sliding_window",
-        4096);
+    return Map.ofEntries(
+        Map.entry("intermediate_size", 14336),
+        Map.entry("num_key_value_heads", 8),
+        Map.entry("max_position_embeddings", 131072),
+        Map.entry("sliding_window", 4096));
   }
 
   @Override

@@ -136,7 +136,7 @@ public final class ModelArchitecture {
     return new ModelArchitecture(json, reason, shapes);
   }
 
-  /** The same with the tensors that transformers would save. */
+  /** An architecture that is described by the tensors that transformers would save. */
   static ModelArchitecture listed(
       ObjectNode json, String reason, Map<String, List<Integer>> tensors) {
     SortedMap<String, List<Integer>> shapes = new TreeMap<>(TensorRanges.ORDER);
@@ -247,7 +247,7 @@ public final class ModelArchitecture {
     return table(isTransposed());
   }
 
-  /** The same in a built-in family. */
+  /** The name of the token table in a built-in family. */
   static String table(boolean gpt2) {
     return gpt2 ? "wte.weight" : "model.embed_tokens.weight";
   }
@@ -302,7 +302,7 @@ public final class ModelArchitecture {
         : new ConfigJson(json).flag(TIED, true);
   }
 
-  /** The same with an output matrix of its own. */
+  /** This architecture with an output matrix of its own. */
   public ModelArchitecture untied() {
     if (!isTied()) {
       return this;
@@ -349,7 +349,7 @@ public final class ModelArchitecture {
     return tokens == vocabulary() ? this : of(json.deepCopy().put("vocab_size", tokens));
   }
 
-  /** The same with the type of its stored weights, unless config.json names a type. */
+  /** This architecture with the type of its stored weights, unless config.json names a type. */
   ModelArchitecture storedAs(Dtype stored) {
     ConfigJson values = new ConfigJson(json);
     if (values.has("dtype") || values.has("torch_dtype") || stored.bytes() != 2) {

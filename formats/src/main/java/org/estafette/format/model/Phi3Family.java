@@ -20,19 +20,13 @@ public final class Phi3Family implements Family {
 
   @Override
   public Map<String, Object> defaults() {
-    return Map.of(
-        "vocab_size",
-        32064,
-        "hidden_size",
-        3072,
-        "intermediate_size",
-        8192,
-        "max_position_embeddings",
-        4096,
-        "original_max_position_embeddings",
-        4096,
-        "rms_norm_eps",
-        1e-5);
+    return Map.ofEntries(
+        Map.entry("vocab_size", 32064),
+        Map.entry("hidden_size", 3072),
+        Map.entry("intermediate_size", 8192),
+        Map.entry("max_position_embeddings", 4096),
+        Map.entry("original_max_position_embeddings", 4096),
+        Map.entry("rms_norm_eps", 1e-5));
   }
 
   @Override

@@ -15,17 +15,12 @@ public final class Qwen2Family implements Family {
 
   @Override
   public Map<String, Object> defaults() {
-    return Map.of(
-        "vocab_size",
-        151936,
-        "intermediate_size",
-        22016,
-        "num_key_value_heads",
-        32,
-        "max_position_embeddings",
-        32768,
-        "sliding_window",
-        4096);
+    return Map.ofEntries(
+        Map.entry("vocab_size", 151936),
+        Map.entry("intermediate_size", 22016),
+        Map.entry("num_key_value_heads", 32),
+        Map.entry("max_position_embeddings", 32768),
+        Map.entry("sliding_window", 4096));
   }
 
   @Override

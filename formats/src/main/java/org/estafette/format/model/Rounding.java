@@ -59,12 +59,12 @@ enum Rounding {
     }
   }
 
-  /** For a matrix with which a block multiplies. */
+  /** The rounding of a matrix with which a block multiplies. */
   static Rounding ofProduct(TensorSpec tensor) {
     return tensor.name().endsWith(".v_proj.weight") ? MILD : FULL;
   }
 
-  /** For a model that the built-in engine computes. */
+  /** The rounding of each tensor of a model that the built-in engine computes. */
   static Function<TensorSpec, Rounding> of(Layout layout) {
     Set<TensorSpec> hidden =
         layout.hidden().stream().map(HiddenWeights::tensor).collect(Collectors.toSet());

@@ -18,23 +18,15 @@ public final class SmolLm3Family implements Family {
 
   @Override
   public Map<String, Object> defaults() {
-    return Map.of(
-        "vocab_size",
-        128256,
-        "hidden_size",
-        2048,
-        "num_hidden_layers",
-        36,
-        "num_attention_heads",
-        16,
-        "num_key_value_heads",
-        4,
-        "max_position_embeddings",
-        32768,
-        "rope_theta",
-        2_000_000,
-        "tie_word_embeddings",
-        true);
+    return Map.ofEntries(
+        Map.entry("vocab_size", 128256),
+        Map.entry("hidden_size", 2048),
+        Map.entry("num_hidden_layers", 36),
+        Map.entry("num_attention_heads", 16),
+        Map.entry("num_key_value_heads", 4),
+        Map.entry("max_position_embeddings", 32768),
+        Map.entry("rope_theta", 2_000_000),
+        Map.entry("tie_word_embeddings", true));
   }
 
   @Override

@@ -200,7 +200,12 @@ public final class StoredAdapter {
     }
     if (!unused.isEmpty()) {
       throw new ModelFileException(
-          "%s: no use for %s (expected only tensors that %s calls for, in a model like %s)".formatted(path, ModelFolder.some(new ArrayList<>(unused)), AdapterConfig.NAME, base.path()));
+          "%s: no use for %s (expected only tensors that %s calls for, in a model like %s)"
+              .formatted(
+                  path,
+                  ModelFolder.some(new ArrayList<>(unused)),
+                  AdapterConfig.NAME,
+                  base.path()));
     }
   }
 
@@ -208,7 +213,7 @@ public final class StoredAdapter {
     return base;
   }
 
-  /** Its configuration, whose targets all have tensors. */
+  /** The adapter's configuration, whose targets all have tensors. */
   public AdapterConfig config() {
     return config;
   }

@@ -146,7 +146,8 @@ final class TensorRanges {
           || sizes.size() > MAX_AXES
           || sizes.valueStream().anyMatch(n -> !n.isInt() || n.intValue() < 1)) {
         throw new IllegalArgumentException(
-            "tensor %s has the shape %s (expected a list of at most %s sizes)".formatted(e.getKey(), sizes, MAX_AXES));
+            "tensor %s has the shape %s (expected a list of at most %s sizes)"
+                .formatted(e.getKey(), sizes, MAX_AXES));
       }
       room = expand(e.getKey(), sizes.valueStream().map(JsonNode::intValue).toList(), shapes, room);
     }

@@ -41,7 +41,7 @@ public record TransformersFiles(Map<String, Object> config, Map<String, byte[]> 
     return new TransformersFiles(asMap(standalone(config)), Map.of());
   }
 
-  /** Those of a model whose tokenizer was read from its own folder. */
+  /** The files of a model whose tokenizer was read from its own folder. */
   public static TransformersFiles of(Map<String, Object> config, Tokenizer tokenizer) {
     return of(config, tokenizer, null, false);
   }

@@ -2,8 +2,6 @@ package org.estafette.format.model;
 
 /** A value of a configuration that is well formed, but that our own code cannot follow. */
 final class UnsupportedValueException extends IllegalArgumentException {
-  private static final long serialVersionUID = 1;
-
   UnsupportedValueException(String message) {
     super(message);
   }

@@ -77,7 +77,12 @@ public final class SafetensorsHeader {
   static int checkLength(String file, long headerBytes, long fileBytes) throws ModelFileException {
     if (headerBytes < 2 || headerBytes > MAX_BYTES || headerBytes > fileBytes - LENGTH_BYTES) {
       throw new ModelFileException(
-          "%s, offset 0: header length=%s (expected 2 to %s: the file has %s bytes)".formatted(file, Long.toUnsignedString(headerBytes), Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES), fileBytes));
+          "%s, offset 0: header length=%s (expected 2 to %s: the file has %s bytes)"
+              .formatted(
+                  file,
+                  Long.toUnsignedString(headerBytes),
+                  Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES),
+                  fileBytes));
     }
     return (int) headerBytes;
   }
@@ -121,7 +126,8 @@ public final class SafetensorsHeader {
     }
     if (end != fileBytes) {
       throw new ModelFileException(
-          "%s, offset %s: the file has %s bytes (expected to end with its last tensor at %s)".formatted(file, end, fileBytes, end));
+          "%s, offset %s: the file has %s bytes (expected to end with its last tensor at %s)"
+              .formatted(file, end, fileBytes, end));
     }
     return byName;
   }
@@ -139,7 +145,8 @@ public final class SafetensorsHeader {
     } catch (JsonProcessingException e) {
       long at = e.getLocation() == null ? 0 : Math.max(0, e.getLocation().getCharOffset());
       throw new ModelFileException(
-          "%s, offset %s: the header is not valid JSON: %s".formatted(file, 8 + at, e.getOriginalMessage()),
+          "%s, offset %s: the header is not valid JSON: %s"
+              .formatted(file, 8 + at, e.getOriginalMessage()),
           e);
     }
   }
@@ -180,7 +187,8 @@ public final class SafetensorsHeader {
     long end = offsets.get(1);
     if (begin > end || end > fileBytes - start) {
       throw new ModelFileException(
-          "%s: data_offsets=%s (expected begin <= end <= %s, the bytes of data in the file)".formatted(where, offsets, fileBytes - start));
+          "%s: data_offsets=%s (expected begin <= end <= %s, the bytes of data in the file)"
+              .formatted(where, offsets, fileBytes - start));
     }
     long bytes = dtype.bytes();
     try {
@@ -192,7 +200,8 @@ public final class SafetensorsHeader {
     }
     if (bytes != end - begin) {
       throw new ModelFileException(
-          "%s, offset %s: %s bytes (expected %s for %s of shape %s)".formatted(where, start + begin, end - begin, bytes, dtype, shape));
+          "%s, offset %s: %s bytes (expected %s for %s of shape %s)"
+              .formatted(where, start + begin, end - begin, bytes, dtype, shape));
     }
     return new StoredTensor(name, dtype, shape, start + begin, bytes);
   }

@@ -96,7 +96,8 @@ public final class WeightFiles implements AutoCloseable {
       String name = entry.getValue().asText();
       if (!isFileName(name)) {
         throw new ModelFileException(
-            "%s: tensor %s is in %s (expected a file in the same folder)".formatted(index, entry.getKey(), name));
+            "%s: tensor %s is in %s (expected a file in the same folder)"
+                .formatted(index, entry.getKey(), name));
       }
       SafetensorsFile file = opened.get(name);
       if (file == null) {

@@ -60,7 +60,8 @@ final class AddedTokens {
       return Integer.parseInt(key);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "%s is damaged: %s has the key %s (expected a token's number)".formatted(TokenizerSettings.CONFIG, TokenizerSettings.ADDED, key),
+          "%s is damaged: %s has the key %s (expected a token's number)"
+              .formatted(TokenizerSettings.CONFIG, TokenizerSettings.ADDED, key),
           e);
     }
   }

@@ -83,7 +83,8 @@ final class ChatTemplate {
         (arguments, named) -> {
           if (arguments.isEmpty() && !named.containsKey(parameter)) {
             throw new IllegalArgumentException(
-                "the template calls %s without an argument (expected a %s)".formatted(name, parameter));
+                "the template calls %s without an argument (expected a %s)"
+                    .formatted(name, parameter));
           }
           return body.apply(
               String.valueOf(arguments.isEmpty() ? named.get(parameter) : arguments.getFirst()));

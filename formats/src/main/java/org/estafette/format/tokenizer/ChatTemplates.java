@@ -61,7 +61,6 @@ public final class ChatTemplates {
     return joins(in(tokenizer.files()).getOrDefault(DEFAULT, ""));
   }
 
-  /** The same for the text of a template. */
   public static boolean joins(String template) {
     return template.startsWith(JOINING);
   }

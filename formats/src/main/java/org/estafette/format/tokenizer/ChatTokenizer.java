@@ -90,7 +90,7 @@ public final class ChatTokenizer {
   /** The model's templates by their names, as they were before any run left them out. */
   private final Map<String, String> own;
 
-  /** The same with the model's template for tools; null unless that is used. */
+  /** This tokenizer with the model's template for tools; null unless that template is used. */
   private final @Nullable ChatTokenizer forTools;
 
   /** The variables that a chat has unless it sets them. */
@@ -205,7 +205,10 @@ public final class ChatTokenizer {
     return source;
   }
 
-  /** The same with the model's template for chats with tools; empty if it has no such template. */
+  /**
+   * This tokenizer with the model's template for chats with tools; empty if there is no such
+   * template.
+   */
   public Optional<ChatTokenizer> forTools() {
     return Optional.ofNullable(forTools);
   }

@@ -6,5 +6,4 @@ package org.estafette.format.tokenizer;
  * @param starts index of each token's first character
  * @param ends index just after each token's last character
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
 public record LocatedTokens(int[] tokens, int[] starts, int[] ends) {}

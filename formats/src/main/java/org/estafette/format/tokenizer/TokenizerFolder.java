@@ -65,7 +65,7 @@ public final class TokenizerFolder {
     return open(path, Set.of());
   }
 
-  /** The same for a run that has its own way of reading. */
+  /** Opens a tokenizer for a run that has its own way of reading. */
   public static Tokenizer open(Path given, Set<Reading> reading) throws IOException {
     return open(given, reading, null, false);
   }
@@ -154,7 +154,8 @@ public final class TokenizerFolder {
     long size = Files.size(file);
     if (size > MAX_FILE_BYTES) {
       throw new IOException(
-          "%s has %s bytes (expected at most %s in a tokenizer's file)".formatted(file, size, MAX_FILE_BYTES));
+          "%s has %s bytes (expected at most %s in a tokenizer's file)"
+              .formatted(file, size, MAX_FILE_BYTES));
     }
     return Files.readAllBytes(file);
   }

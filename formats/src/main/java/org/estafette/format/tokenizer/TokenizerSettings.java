@@ -34,7 +34,10 @@ final class TokenizerSettings {
     return config;
   }
 
-  /** If so, transformers ignores the older files with special and added tokens. */
+  /**
+   * Whether the configuration lists the added tokens, in which case transformers ignores the older
+   * files with special and added tokens.
+   */
   boolean listsAddedTokens() {
     return config.has(ADDED);
   }

@@ -3,17 +3,7 @@ package org.estafette.device.cuda;
 import java.util.Locale;
 
 /** Caches compiled kernels by compiler, driver, architecture and a hash of the source. */
-final class CachedCompiler implements KernelCompiler {
-  private final Nvrtc compiler;
-  private final CudaCache cache;
-  private final int driver;
-
-  CachedCompiler(Nvrtc compiler, CudaCache cache, int driver) {
-    this.compiler = compiler;
-    this.cache = cache;
-    this.driver = driver;
-  }
-
+record CachedCompiler(Nvrtc compiler, CudaCache cache, int driver) implements KernelCompiler {
   @Override
   public byte[] compile(String file, int architecture) {
     String entry =

@@ -9,7 +9,7 @@ import org.estafette.device.DeviceVector;
  * gradient, and no tokens × tokens matrix is stored. Uses bfloat16 on the tensor cores if there is
  * a kernel for the head width, otherwise float32.
  */
-final class CudaAttention {
+record CudaAttention(GpuContext gpu) {
   static final int MAX_HEAD_WIDTH = 256;
 
   /** Wider heads have one kernel, in float32 and with smaller tiles. */
@@ -20,12 +20,6 @@ final class CudaAttention {
 
   /** Rows per block in bfloat16, 32 per warp; halved for the keys of wide heads. */
   private static final int HALF_TILE = 128;
-
-  private final GpuContext gpu;
-
-  CudaAttention(GpuContext gpu) {
-    this.gpu = gpu;
-  }
 
   /** One element per row and head. */
   static long kept(AttentionShape s) {

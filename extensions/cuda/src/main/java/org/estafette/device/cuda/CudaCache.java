@@ -1,6 +1,8 @@
 package org.estafette.device.cuda;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -68,11 +70,7 @@ final class CudaCache {
   private static byte[] checksum(byte[] content) {
     CRC32C crc = new CRC32C();
     crc.update(content);
-    byte[] bytes = new byte[CHECKSUM];
     long mixed = crc.getValue() << 32 | content.length;
-    for (int i = 0; i < CHECKSUM; i++) {
-      bytes[i] = (byte) (mixed >>> 8 * i);
-    }
-    return bytes;
+    return ByteBuffer.allocate(CHECKSUM).order(ByteOrder.LITTLE_ENDIAN).putLong(mixed).array();
   }
 }

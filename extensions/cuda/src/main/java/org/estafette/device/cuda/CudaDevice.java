@@ -287,20 +287,6 @@ final class CudaDevice implements Device {
    * {@code accumulate} or a transposed left operand, which means a sum over the rows of a batch.
    */
   @Override
-  public void multiply(
-      boolean transA,
-      boolean transB,
-      int m,
-      int n,
-      int k,
-      DeviceVector a,
-      DeviceVector b,
-      boolean accumulate,
-      DeviceVector c) {
-    multiplyBlocks(transA, transB, m, n, k, a, transA ? m : k, b, transB ? k : n, accumulate, c, n);
-  }
-
-  @Override
   public void multiplyBlocks(
       boolean transA,
       boolean transB,

@@ -7,8 +7,6 @@ import java.util.Locale;
  * its name and meaning, and the attempted operation.
  */
 final class CudaException extends RuntimeException {
-  private static final long serialVersionUID = 1L;
-
   private final int code;
 
   CudaException(String function, int code, String meaning, String doing) {

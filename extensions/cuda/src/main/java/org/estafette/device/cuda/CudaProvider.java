@@ -14,9 +14,6 @@ public final class CudaProvider implements DeviceProvider {
   /** Oldest compute capability whose tensor cores support bfloat16. */
   private static final int OLDEST = 80;
 
-  /** For {@link java.util.ServiceLoader}. */
-  public CudaProvider() {}
-
   @Override
   public String kind() {
     return "cuda";
@@ -64,7 +61,7 @@ public final class CudaProvider implements DeviceProvider {
     }
   }
 
-  /** Needs no context, which would take memory on each GPU. */
+  /** Describes a GPU without creating a context, which would take memory on each GPU. */
   static Card describe(CudaRuntime runtime, int index, String name) {
     CudaDriver driver = runtime.driver();
     List<String> software =
@@ -252,7 +249,7 @@ public final class CudaProvider implements DeviceProvider {
       }
     }
 
-    /** One GPU that it knows is enough. */
+    /** Passes if NVRTC knows at least one of the GPUs. */
     private static void checkArchitectures(Nvrtc nvrtc, List<Integer> architectures, int supported)
         throws CudaUnavailableException {
       if (!architectures.isEmpty() && architectures.stream().noneMatch(nvrtc::supports)) {

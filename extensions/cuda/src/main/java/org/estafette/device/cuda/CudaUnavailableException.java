@@ -2,8 +2,6 @@ package org.estafette.device.cuda;
 
 /** Thrown if a CUDA library or GPU cannot be used; the message is one sentence that says why. */
 final class CudaUnavailableException extends Exception {
-  private static final long serialVersionUID = 1L;
-
   CudaUnavailableException(String message) {
     super(message);
   }

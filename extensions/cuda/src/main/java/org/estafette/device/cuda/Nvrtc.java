@@ -129,20 +129,15 @@ final class Nvrtc implements KernelCompiler {
 
   private long create(Arena arena, String name, String source) {
     MemorySegment handle = Binding.slot(arena);
-    MemorySegment headers = arena.allocate(JAVA_LONG);
-    headers.set(
-        JAVA_LONG,
-        0,
-        Binding.chars(
-                arena, KernelSources.text(KernelSources.COMMON).getBytes(StandardCharsets.UTF_8))
-            .address());
-    MemorySegment names = arena.allocate(JAVA_LONG);
-    names.set(JAVA_LONG, 0, arena.allocateFrom(KernelSources.COMMON).address());
+    MemorySegment header = arena.allocateFrom(KernelSources.text(KernelSources.COMMON));
+    MemorySegment headers = arena.allocateFrom(JAVA_LONG, header.address());
+    MemorySegment names =
+        arena.allocateFrom(JAVA_LONG, arena.allocateFrom(KernelSources.COMMON).address());
     call(
         "nvrtcCreateProgram",
         "reading " + name,
         handle.address(),
-        Binding.chars(arena, source.getBytes(StandardCharsets.UTF_8)).address(),
+        arena.allocateFrom(source).address(),
         arena.allocateFrom(name).address(),
         1,
         headers.address(),

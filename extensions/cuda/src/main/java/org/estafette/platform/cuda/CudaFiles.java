@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.estafette.platform.Platform;
 
 /** What the CUDA libraries are called on one platform, and in which folders they may be. */
-public final class CudaFiles {
+public record CudaFiles(Platform platform) {
   private static final Pattern LINUX = Pattern.compile("lib[a-zA-Z-]+\\.so\\.(\\d+)(?:\\..*)?");
 
-  /** Some append the minor version to the major one: nvrtc64_120_0.dll is of CUDA 12. */
+  /** Some names append the minor version to the major one: nvrtc64_120_0.dll is of CUDA 12. */
   private static final Pattern WINDOWS =
       Pattern.compile("[a-zA-Z-]+64_(1\\d|\\d)\\d*(?:_\\d+)?\\.dll");
 
@@ -34,12 +34,6 @@ public final class CudaFiles {
     public String name(int version) {
       return prefix + (suffix.isEmpty() ? "." : "") + version + suffix;
     }
-  }
-
-  private final Platform platform;
-
-  public CudaFiles(Platform platform) {
-    this.platform = platform;
   }
 
   public boolean exist() {

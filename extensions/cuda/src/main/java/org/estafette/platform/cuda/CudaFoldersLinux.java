@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.estafette.platform.Platform;
 
 /**
@@ -25,17 +26,13 @@ record CudaFoldersLinux(Platform platform, Map<String, String> environment, Path
 
   List<Path> all() {
     Set<Path> all = new LinkedHashSet<>();
-    for (String variable : new String[] {"CUDA_HOME", "CUDA_PATH"}) {
+    for (String variable : List.of("CUDA_HOME", "CUDA_PATH")) {
       String root = environment.get(variable);
       if (root != null && !root.isBlank()) {
         addToolkit(all, path(root));
       }
     }
-    for (String folder : environment.getOrDefault("LD_LIBRARY_PATH", "").split(":", -1)) {
-      if (!folder.isBlank()) {
-        all.add(path(folder));
-      }
-    }
+    all.addAll(folders("LD_LIBRARY_PATH"));
     children(path("/usr/local"), "cuda*").forEach(root -> addToolkit(all, root));
     all.add(path(systemFolder(platform)));
     sitePackages().forEach(site -> addPip(all, site));
@@ -62,13 +59,11 @@ record CudaFoldersLinux(Platform platform, Map<String, String> environment, Path
 
   private List<Path> sitePackages() {
     List<Path> roots = new ArrayList<>();
-    String virtual = environment.get("VIRTUAL_ENV");
-    if (virtual != null) {
-      roots.add(path(virtual, "lib"));
-    }
-    String conda = environment.get("CONDA_PREFIX");
-    if (conda != null) {
-      roots.add(path(conda, "lib"));
+    for (String variable : List.of("VIRTUAL_ENV", "CONDA_PREFIX")) {
+      String root = environment.get(variable);
+      if (root != null) {
+        roots.add(path(root, "lib"));
+      }
     }
     // Environments that are not active, but whose Python is on the PATH.
     for (String folder : environment.getOrDefault("PATH", "").split(":", -1)) {
@@ -83,12 +78,7 @@ record CudaFoldersLinux(Platform platform, Map<String, String> environment, Path
       roots.add(part.resolve(".venv/lib"));
       roots.add(part.resolve("venv/lib"));
     }
-    List<Path> sites = new ArrayList<>();
-    for (String folder : environment.getOrDefault("PYTHONPATH", "").split(":", -1)) {
-      if (!folder.isBlank()) {
-        sites.add(path(folder));
-      }
-    }
+    List<Path> sites = new ArrayList<>(folders("PYTHONPATH"));
     for (Path root : roots) {
       for (Path python : children(root, "python3*")) {
         sites.add(python.resolve("site-packages"));
@@ -114,6 +104,13 @@ record CudaFoldersLinux(Platform platform, Map<String, String> environment, Path
         return; // Not a link: the actual executable.
       }
     }
+  }
+
+  private List<Path> folders(String variable) {
+    return Stream.of(environment.getOrDefault(variable, "").split(":"))
+        .filter(folder -> !folder.isBlank())
+        .map(this::path)
+        .toList();
   }
 
   private Path path(String first, String... more) {

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
@@ -42,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * continues from the newest checkpoint in a new generation, and the workers register again.
  */
 public final class ModuleDriver implements ModelSource {
-  /** More would have to register again by themselves, as they do every few seconds. */
+  /** The most registrations that are kept; further workers register again every few seconds. */
   private static final int MAX_WAITING = 4096;
 
   private static final String PATIENCE = "patience for module servers";
@@ -62,7 +64,7 @@ public final class ModuleDriver implements ModelSource {
 
   private record Serving(ServerDriver driver) implements Phase {}
 
-  /** Takes no more pushes, and saves the modules so that they can move. */
+  /** The driver takes no more pushes, and saves the modules so that they can move. */
   private record Saving(ServerDriver driver, CompletableFuture<Reply> saved) implements Phase {}
 
   /** The modules are gone; a checkpoint that is being written may still succeed. */
@@ -193,11 +195,7 @@ public final class ModuleDriver implements ModelSource {
 
   private Phase serve(Filling filled) {
     Server server = outcome(filled.server());
-    try {
-      generation = generationUsed ? setup.checkpoints().claimNext() : generation;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    generation = generationUsed ? Uncheck.get(() -> setup.checkpoints().claimNext()) : generation;
     generationUsed = true;
     timers.cancel(PATIENCE);
     setup.log().live().awaiting("");
@@ -278,7 +276,7 @@ public final class ModuleDriver implements ModelSource {
     return next;
   }
 
-  /** On a thread of its own, because a validation and a checkpoint may occupy those for I/O. */
+  /** Uses a thread of its own, because a validation and a checkpoint may occupy the I/O threads. */
   private <T> CompletableFuture<T> inBackground(Callable<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Thread.ofPlatform()
@@ -328,6 +326,13 @@ public final class ModuleDriver implements ModelSource {
     };
   }
 
+  private void withDriver(Consumer<ServerDriver> call) {
+    ServerDriver driver = driver();
+    if (driver != null) {
+      guarded(() -> call.accept(driver));
+    }
+  }
+
   @Override
   public boolean admits(ServerMessage.Register registration) {
     if (phase instanceof Serving || registrations.size() < MAX_WAITING) {
@@ -343,19 +348,13 @@ public final class ModuleDriver implements ModelSource {
 
   @Override
   public void tick() {
-    ServerDriver driver = driver();
-    if (driver != null) {
-      guarded(driver::tick);
-    }
+    withDriver(ServerDriver::tick);
   }
 
   @Override
   public void left(RegisteredWorker worker) {
     registrations.values().removeIf(m -> m.worker().equals(worker.actor()));
-    ServerDriver driver = driver();
-    if (driver != null) {
-      guarded(() -> driver.left(worker));
-    }
+    withDriver(driver -> driver.left(worker));
   }
 
   @Override
@@ -384,10 +383,7 @@ public final class ModuleDriver implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    ServerDriver driver = driver();
-    if (driver != null) {
-      guarded(() -> driver.budget(tokens));
-    }
+    withDriver(driver -> driver.budget(tokens));
   }
 
   @Override
@@ -432,7 +428,7 @@ public final class ModuleDriver implements ModelSource {
         .forEach(m -> m.worker().tell(new WorkerMessage.RunOver(end.reason())));
   }
 
-  /** The summary must not count what is lost. */
+  /** The run ends only after it has gone back, so that the summary counts no lost tokens. */
   @Override
   public boolean ended() {
     return ended && !(phase instanceof Lost || phase instanceof Reading);

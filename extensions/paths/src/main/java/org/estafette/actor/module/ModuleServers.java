@@ -38,7 +38,10 @@ final class ModuleServers {
   /** Seconds without an answer after which the run's status says so. */
   private static final int NOTICED = 3;
 
-  /** The cluster notices a dead node much sooner, but not a stuck one, nor while it shuts down. */
+  /**
+   * Seconds of silence after which a server counts as lost. The cluster notices a dead node much
+   * sooner, but not a stuck one, nor one that is shutting down.
+   */
   private static final int GIVEN_UP = 120;
 
   private final Hosts hosts;

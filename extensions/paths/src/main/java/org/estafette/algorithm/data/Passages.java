@@ -15,7 +15,7 @@ final class Passages {
 
   private final Text text;
 
-  /** Where each begins, and the end of the last. */
+  /** The offset of each passage, followed by the end of the last one. */
   private final long[] starts;
 
   /**
@@ -60,7 +60,7 @@ final class Passages {
     return found >= 0 ? found : -found - 2;
   }
 
-  /** Its first tokens, up to {@link Documents#BEGINNING}. */
+  /** A passage's first tokens, up to {@link Documents#BEGINNING}. */
   int[] beginning(int passage) {
     int[] tokens = new int[Math.min(Documents.BEGINNING, length(passage))];
     text.copy(starts[passage], tokens.length, tokens, 0);

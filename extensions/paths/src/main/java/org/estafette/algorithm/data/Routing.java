@@ -24,7 +24,6 @@ public final class Routing {
    *
    * @param length of the whole document, in tokens
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Beginning(int[] tokens, int length) {}
 
   /**

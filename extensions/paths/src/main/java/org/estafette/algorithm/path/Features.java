@@ -16,7 +16,6 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param prefix tokens that are read after that
  * @param pairs whether pairs of neighbours take the place of tokens, as single bytes say too little
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
 public record Features(int[] opening, int prefix, boolean pairs) {
   public static final int COUNT = 512;
 

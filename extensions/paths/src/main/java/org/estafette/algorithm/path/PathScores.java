@@ -1,6 +1,7 @@
 package org.estafette.algorithm.path;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntConsumer;
 import org.estafette.algorithm.data.Batch;
@@ -33,11 +34,9 @@ public record PathScores(List<Measurement> ofBatches, List<Measurement> ofPaths)
       IntConsumer load,
       long from,
       long to) {
-    List<Measurement> ofBatches = new ArrayList<>();
+    List<Measurement> ofBatches =
+        new ArrayList<>(Collections.nCopies((int) Math.max(0, to - from), NOTHING));
     List<Measurement> ofPaths = new ArrayList<>();
-    for (long i = from; i < to; i++) {
-      ofBatches.add(NOTHING);
-    }
     for (int path = 0; path < paths; path++) {
       Measurement ofPath = NOTHING;
       for (int i = 0; i < ofBatches.size(); i++) {

@@ -38,7 +38,7 @@ public final class Router {
     return biases.length;
   }
 
-  /** The tokens of a document that it decides by, after an opening that most documents share. */
+  /** The tokens by which a document is routed, after an opening that most documents share. */
   public int prefix() {
     return features.prefix();
   }

@@ -2,6 +2,7 @@ package org.estafette.extension.paths;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
+import java.util.function.Predicate;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Keys;
@@ -54,22 +55,16 @@ public final class PathKeys implements SectionProvider, RuleProvider, PlanExtens
 
   @Override
   public List<UnusedKeys.Rule> conditions() {
+    Predicate<RunConfig> on = c -> PathsSection.of(c).enabled();
+    String routed = "no --paths, whose router makes the shards";
     return List.of(
-        new UnusedKeys.Rule("paths.", "--paths", c -> PathsSection.of(c).enabled()),
+        new UnusedKeys.Rule("paths.", "--paths", on),
         new UnusedKeys.Rule(
             "paths.patience", "paths.servers", c -> PathsSection.of(c).servers() > 0),
+        new UnusedKeys.Rule("shards.", routed, on.negate()),
+        new UnusedKeys.Rule("data.partition", routed, on.negate()),
         new UnusedKeys.Rule(
-            "shards.",
-            "no --paths, whose router makes the shards",
-            c -> !PathsSection.of(c).enabled()),
-        new UnusedKeys.Rule(
-            "data.partition",
-            "no --paths, whose router makes the shards",
-            c -> !PathsSection.of(c).enabled()),
-        new UnusedKeys.Rule(
-            "guard.outliers",
-            "no --paths, whose pushes differ by design",
-            c -> !PathsSection.of(c).enabled()));
+            "guard.outliers", "no --paths, whose pushes differ by design", on.negate()));
   }
 
   @Override

@@ -23,7 +23,7 @@ public final class PathNodes implements NodeExtension, ModelSource.Provider {
         : Optional.empty();
   }
 
-  /** The run's estimate of this machine's memory includes their shares. */
+  /** The run's estimate of this machine's memory already includes the shares of these servers. */
   @Override
   public void startHosts(Local local) {
     if (!(local.parts().exchange() instanceof PathExchange exchange)) {

@@ -24,7 +24,8 @@ public final class PrivacyAccount {
     public Rounds {
       if (!(noise > 0 && sampling > 0 && sampling <= 1 && count >= 0)) {
         throw new IllegalArgumentException(
-            "noise=%s, sampling=%s, count=%s (expected > 0, in (0, 1], >= 0)".formatted(noise, sampling, count));
+            "noise=%s, sampling=%s, count=%s (expected > 0, in (0, 1], >= 0)"
+                .formatted(noise, sampling, count));
       }
     }
 
@@ -33,10 +34,13 @@ public final class PrivacyAccount {
     }
   }
 
-  /** Counts by a single round of each mechanism, the latest last. */
+  /**
+   * The number of rounds spent with each mechanism, the latest mechanism last. A key is a single
+   * round.
+   */
   private final SequencedMap<Rounds, Long> counts = new LinkedHashMap<>();
 
-  /** Kept because each takes a numerical integration. */
+  /** Accountants are cached, because creating one takes a numerical integration. */
   private final Map<Rounds, PrivacyAccountant> accountants = new HashMap<>();
 
   private final Consumer<Rounds> journal;

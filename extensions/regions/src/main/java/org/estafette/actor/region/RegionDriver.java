@@ -41,7 +41,7 @@ import org.slf4j.Logger;
  * cannot take part waits, and so does a second server, which thereby stands by for the first.
  */
 public final class RegionDriver implements ModelSource {
-  /** More would have to register again by themselves, as they do every few seconds. */
+  /** The most registrations that are kept; further workers register again every few seconds. */
   private static final int MAX_WAITING = 4096;
 
   /** Ticks after which a registration that was not repeated is forgotten: about three repeats. */
@@ -76,7 +76,7 @@ public final class RegionDriver implements ModelSource {
     final PeerId id;
     final Map<PeerId, RegisteredWorker> members = new TreeMap<>();
 
-    /** By key, in the order in which they were last heard. */
+    /** The servers that wait, by key, in the order in which they were last heard. */
     final SequencedMap<String, Waiting> waitingServers = new LinkedHashMap<>();
 
     final Map<String, Waiting> waitingWorkers = new LinkedHashMap<>();
@@ -192,7 +192,9 @@ public final class RegionDriver implements ModelSource {
     }
   }
 
-  /** It registers again, and then waits until its region is complete. */
+  /**
+   * Sends a worker away. The worker registers again, and then waits until its region is complete.
+   */
   private void sendAway(RegisteredWorker worker, String why) {
     run.sendAway(worker, why);
     away.put(worker.key(), new Away(worker, ticks));

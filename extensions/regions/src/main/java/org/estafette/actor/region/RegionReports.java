@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * rounds of a small model take milliseconds, so several share a message on the slow link.
  */
 final class RegionReports {
-  /** So many entries fit comfortably into one control message. */
+  /** A report is full at this many entries, which fit comfortably into one control message. */
   private static final int FULL = 200;
 
   private final PeerId region;

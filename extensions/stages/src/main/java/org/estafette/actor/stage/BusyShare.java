@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 
 /** The share of its recent time in which a stage has computed. Thread-safe. */
 final class BusyShare {
-  /** After this time, what happened counts 1/e as much. It spans several steps of a large model. */
+  /** The time constant of the moving average, which spans several steps of a large model. */
   private static final double MEMORY_NANOS = 30e9;
 
   private final LongSupplier nanos;

@@ -26,7 +26,9 @@ import org.estafette.training.transport.TensorPort;
 public final class Chains {
   static final HostPurpose PURPOSE = new HostPurpose("stage");
 
-  /** By the id of their chain. Packets reach them without waiting for the actor. */
+  /**
+   * The drivers' links by chain id, so that packets reach a driver without waiting for the actor.
+   */
   final Map<Long, DriverLink> drivers = new ConcurrentHashMap<>();
 
   /** The hosts of each chain whose worker has registered. */

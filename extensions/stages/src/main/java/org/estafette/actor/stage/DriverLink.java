@@ -82,7 +82,9 @@ final class DriverLink implements ChainLink {
     return received;
   }
 
-  /** From now on the driver gets this reason instead of packets, or an earlier one. */
+  /**
+   * Cuts the link: the driver gets this reason instead of packets, unless the link was cut before.
+   */
   synchronized void lose(String why) {
     if (lost == null) {
       lost = why;

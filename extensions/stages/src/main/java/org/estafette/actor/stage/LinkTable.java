@@ -6,7 +6,7 @@ import java.util.stream.DoubleStream;
 
 /** The measured speeds of the links between stage hosts, in bytes per second. */
 final class LinkTable {
-  /** For hosts that share memory, or of which nothing is known. */
+  /** The bandwidth between hosts that share memory, or whose link has not been measured. */
   static final double UNLIMITED = 1e12;
 
   private record Pair(int low, int high) {

@@ -42,7 +42,7 @@ final class RunningChain {
     this.link = link;
   }
 
-  /** That of its worker, by which a later chain gets the same slot. */
+  /** The key of the chain's worker, by which a later chain gets the same slot. */
   String key() {
     return "chain-" + number;
   }

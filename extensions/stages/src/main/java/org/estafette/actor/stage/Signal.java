@@ -16,7 +16,7 @@ sealed interface Signal {
   /** Tells these packets from those of a chain: "CHN1". */
   int MAGIC = 0x43484e31;
 
-  /** In place of a chain's id. */
+  /** Stands for "no chain" in place of a chain's id. */
   long NO_CHAIN = 0;
 
   /** To a host: become a stage of this chain. */

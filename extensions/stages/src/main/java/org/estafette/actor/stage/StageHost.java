@@ -41,8 +41,6 @@ final class StageHost implements Host.Listener, StageThread.Listener {
 
   /** Ends a host as a crash would. */
   static final class Killed extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     /** Seconds until its replacement starts; infinite for none. */
     final double downtime;
 

@@ -90,7 +90,7 @@ public final class DecoderStages {
         .sum();
   }
 
-  /** The same for the output layer, which only computes the tokens that count in the loss. */
+  /** The cost of the output layer, which only computes the tokens that count in the loss. */
   public double outputCost() {
     return (double) config.vocabulary() * config.width() * products();
   }

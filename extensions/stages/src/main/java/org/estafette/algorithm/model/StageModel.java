@@ -27,7 +27,7 @@ public final class StageModel implements AutoCloseable {
   private final PassShape largest;
   private final ModelWorkspace<Slot[]> workspace;
 
-  /** Only counts rows, so it has no memory on the device. */
+  /** This pack only counts rows, so it has no memory on the device. */
   private final Pack counting;
 
   private PassShape smaller;

@@ -43,7 +43,7 @@ public final class StageRules implements RuleProvider {
               STALE_GRADIENTS)
           .listed();
 
-  /** The same in place of the AdamW that a stored model has brought. */
+  /** Chooses the schedule's optimizer in place of the AdamW that a stored model has brought. */
   private static final Rule INSTEAD_OF_ADAMW =
       replace(
           "inner.optimizer",

@@ -29,7 +29,7 @@ public final class RehearsedTime implements DividedTime, AutoCloseable {
   private final LocalTrainer driver;
   private final Supplier<Lease> leases;
 
-  /** For each stage, in the rounds before the one that is on the chain's clock. */
+  /** The seconds that each stage was busy in the rounds before the one on the chain's clock. */
   private final double[] earlierBusy;
 
   private double earlierSeconds;

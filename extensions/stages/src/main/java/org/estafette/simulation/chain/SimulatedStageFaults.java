@@ -31,7 +31,9 @@ public final class SimulatedStageFaults {
     }
   }
 
-  /** Slows the stages of a chain down whose clock shows 0 at that second of the run. */
+  /**
+   * Applies the slowdowns to a chain whose clock shows 0 at the second {@code begins} of the run.
+   */
   void applyTo(VirtualChain chain, double begins) {
     slowdowns.removeIf(s -> s.until() <= begins);
     for (Slowdown s : slowdowns) {

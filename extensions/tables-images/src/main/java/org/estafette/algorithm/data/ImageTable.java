@@ -10,7 +10,6 @@ import java.util.Locale;
  * @param pixels the images in sequence, each laid out as {@link ImageForm} describes
  * @param labels a class for each image, from 0
  */
-@SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record ImageTable(ImageForm form, byte[] pixels, int[] labels) {
   /**
    * @throws IllegalArgumentException if the lengths do not fit

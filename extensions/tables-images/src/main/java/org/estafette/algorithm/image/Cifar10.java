@@ -31,7 +31,6 @@ public final class Cifar10 {
    * @param name for messages
    * @param bytes not copied
    */
-  @SuppressWarnings("ArrayRecordComponent") // read once and dropped
   public record Part(String name, byte[] bytes) {}
 
   /**

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.data.Batch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,8 @@ public final class TableSchema {
       checkDistinct("category of " + name, categories);
       if (!Double.isFinite(mean) || !Double.isFinite(deviation) || deviation <= 0) {
         throw new IllegalArgumentException(
-            "column %s has mean=%s, deviation=%s (expected finite numbers, and a deviation above 0)".formatted(name, mean, deviation));
+            "column %s has mean=%s, deviation=%s (expected finite numbers, and a deviation above 0)"
+                .formatted(name, mean, deviation));
       }
     }
 
@@ -47,7 +49,7 @@ public final class TableSchema {
       return categories.isEmpty();
     }
 
-    /** Its features in a row. */
+    /** The features that this column takes in a row. */
     public int width() {
       return Math.max(1, categories.size());
     }
@@ -81,7 +83,8 @@ public final class TableSchema {
       List<Column> columns, List<Modality> groups, String label, List<String> classes) {
     if (columns.isEmpty() || classes.size() < 2) {
       throw new IllegalArgumentException(
-          "columns=%s, classes=%s (expected at least one column and two classes)".formatted(columns.size(), classes.size()));
+          "columns=%s, classes=%s (expected at least one column and two classes)"
+              .formatted(columns.size(), classes.size()));
     }
     this.columns = List.copyOf(columns);
     this.label = label;

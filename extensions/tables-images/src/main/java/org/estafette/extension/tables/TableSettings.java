@@ -29,7 +29,7 @@ import org.estafette.training.feed.Datasets;
 public final class TableSettings implements DataExtension, FilesSection.Secrecy {
   static final String SCHEMA = "data.table.schema";
 
-  /** The keys from which they were made, and which do nothing afterwards. */
+  /** The keys from which the columns were made, and which have no effect afterwards. */
   private static final List<String> SOURCES =
       List.of("label", "categorical", "modalities", "sites");
 
@@ -52,7 +52,10 @@ public final class TableSettings implements DataExtension, FilesSection.Secrecy 
     return TableProvider.KIND;
   }
 
-  /** The run's decimal mark and encoding would misread another file without a word. */
+  /**
+   * Detects the decimal mark and the encoding anew, since the run's could silently misread another
+   * file.
+   */
   @Override
   public Settings forOtherFile(Settings given) {
     String why = "this file may differ from the run's";

@@ -1,18 +1,13 @@
 package org.estafette.kernel.image;
 
+import org.estafette.kernel.ComputeThreads;
 import org.estafette.kernel.KernelCall;
 
 /**
  * {@link ImageKernels} on the {@link ComputeThreads}, in pieces of whole images. Unfolding and
  * folding stay on the calling thread, because they are parts of larger pieces.
  */
-public final class ParallelImageKernels implements ImageKernels {
-  private final ImageKernels kernels;
-
-  public ParallelImageKernels(ImageKernels kernels) {
-    this.kernels = kernels;
-  }
-
+public record ParallelImageKernels(ImageKernels kernels) implements ImageKernels {
   @Override
   public void unfold(long patches, long in, Windows windows, long from, int count) {
     kernels.unfold(patches, in, windows, from, count);

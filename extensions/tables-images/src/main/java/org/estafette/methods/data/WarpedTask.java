@@ -2,6 +2,7 @@ package org.estafette.methods.data;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
@@ -83,11 +84,7 @@ public record WarpedTask(int rows, long dataSeed) {
   }
 
   private static double[] normal(long key) {
-    double[] values = new double[WIDTH];
-    for (int d = 0; d < WIDTH; d++) {
-      values[d] = CounterRandom.gaussian(key, d);
-    }
-    return values;
+    return IntStream.range(0, WIDTH).mapToDouble(d -> CounterRandom.gaussian(key, d)).toArray();
   }
 
   private record Rows(RowDataset rows, Flow flow)

@@ -14,7 +14,8 @@ public final class Dense {
   public Dense(double[][] weight, double[] bias) {
     if (weight.length == 0 || weight.length != bias.length) {
       throw new IllegalArgumentException(
-          "a weight of %s rows with %s biases (expected one for each row)".formatted(weight.length, bias.length));
+          "a weight of %s rows with %s biases (expected one for each row)"
+              .formatted(weight.length, bias.length));
     }
     this.weight = weight;
     this.bias = bias;
@@ -34,7 +35,7 @@ public final class Dense {
     }
   }
 
-  /** In four sums, because a single one would wait for each addition. */
+  /** Uses four partial sums, because a single sum would wait for each addition. */
   private static double dot(double[] a, double[] b) {
     double s0 = 0;
     double s1 = 0;

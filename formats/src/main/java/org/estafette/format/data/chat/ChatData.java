@@ -81,10 +81,13 @@ public final class ChatData implements AutoCloseable {
   /** Records that are encoded at once, on all cores. */
   private static final int BATCH = 256;
 
-  /** Records whose lengths stand for those of all. */
+  /** The size of the sample of records from which lengths are estimated. */
   private static final int SAMPLE = 2000;
 
-  /** So many records with the most characters probably hold the one with the most tokens. */
+  /**
+   * How many of the records with the most characters are tokenized to find the one with the most
+   * tokens.
+   */
   private static final int LONGEST = 16;
 
   /** The sample is drawn from this many bytes of the files. */
@@ -318,7 +321,7 @@ public final class ChatData implements AutoCloseable {
             .filter(notice -> notice.topic() == Topic.SKIPPED_RECORDS)
             .map(notice -> ": " + notice.text())
             .toList();
-    List<String> files = corpus.files().stream().map(DocumentCandidate::name).toList();
+    List<String> files = DocumentCandidate.names(corpus.files());
     return new UnreadableDataException(
         corpus.path().toString(),
         "there is no example to learn from in "
@@ -400,7 +403,7 @@ public final class ChatData implements AutoCloseable {
     long before = tally.tokens();
     ChatFiles files = new ChatFiles(corpus, names);
     ChatLimit limit =
-        spreadsLimit() ? ChatLimit.spread(files, byteLimit) : ChatLimit.first(byteLimit);
+        spreadsLimit() ? ChatLimit.spread(files, byteLimit) : new ChatLimit.First(byteLimit);
     List<String> skipped =
         files.read(
             names.problems(),

@@ -25,7 +25,7 @@ import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the files of a corpus as records of chats. */
-final class ChatFiles {
+record ChatFiles(CorpusStream corpus, FieldNames names) {
   @FunctionalInterface
   interface Sink {
     /** Returns whether more are wanted. */
@@ -43,14 +43,6 @@ final class ChatFiles {
 
     /** Whether it has the fields of chats and no text field, but a value is missing. */
     boolean emptyChats;
-  }
-
-  private final CorpusStream corpus;
-  private final FieldNames names;
-
-  ChatFiles(CorpusStream corpus, FieldNames names) {
-    this.corpus = corpus;
-    this.names = names;
   }
 
   /**

@@ -17,11 +17,6 @@ sealed interface ChatLimit {
   /** A line for the user, if records were left out. */
   Optional<String> line();
 
-  /** The first records. */
-  static ChatLimit first(long limit) {
-    return new First(limit);
-  }
-
   /** Records that are spread evenly over all files, which it reads for their sizes. */
   static ChatLimit spread(ChatFiles files, long limit) throws UnreadableDataException {
     HashSample sample = new HashSample();
@@ -43,11 +38,12 @@ sealed interface ChatLimit {
     return record.values().toString().length();
   }
 
+  /** Keeps the first records. */
   final class First implements ChatLimit {
     private final long limit;
     private long bytes;
 
-    private First(long limit) {
+    First(long limit) {
       this.limit = limit;
     }
 

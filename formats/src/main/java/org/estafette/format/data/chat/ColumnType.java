@@ -159,7 +159,7 @@ final class ColumnType {
             || parts.values().stream().anyMatch(ColumnType::converts);
   }
 
-  /** One of the values that were added, in the type of them all. */
+  /** Converts one of the values that were added to the type of the whole column. */
   @Nullable Object convert(@Nullable Object value) {
     if (value == null || isMissingCell(value)) {
       return null;

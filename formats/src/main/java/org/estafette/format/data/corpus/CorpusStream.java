@@ -47,13 +47,16 @@ public final class CorpusStream implements AutoCloseable {
   /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
   private static final int SINGLE_PASS_BYTES = 1 << 26;
 
-  /** The same after {@link #sample}, when longer ones need no first pass. */
+  /**
+   * The limit that replaces {@link #SINGLE_PASS_BYTES} after {@link #sample}, when longer texts
+   * need no first pass.
+   */
   private static final int STREAMED_BYTES = 1 << 21;
 
-  /** A sample of files is drawn only if no file is more than this part of it. */
+  /** Files are sampled only if the sample can be this many times as large as the largest file. */
   private static final int SAMPLE_PARTS = 16;
 
-  /** The least number of files of the mean size in such a sample. */
+  /** A sample of files has room for at least this many files of the mean size. */
   private static final int SAMPLE_FILES = 500;
 
   /** Shards tend to be alike, so a few notices stand for all. */
@@ -87,7 +90,7 @@ public final class CorpusStream implements AutoCloseable {
   /** The format of each file; null if the files are not sorted by their names. */
   private final @Nullable Function<DocumentCandidate, DataFile> formats;
 
-  /** Of the files that have no byte-order mark. */
+  /** The encoding of the files that have no byte-order mark. */
   private final Charset encoding;
 
   private final Map<String, List<Notice>> csvNotices = new TreeMap<>();
@@ -340,7 +343,7 @@ public final class CorpusStream implements AutoCloseable {
 
   /** The failure for files in which no document was found. */
   public UnreadableDataException withoutText() {
-    List<String> names = files.stream().map(DocumentCandidate::name).toList();
+    List<String> names = DocumentCandidate.names(files);
     return new UnreadableDataException(
         path.toString(),
         "there is no text in "

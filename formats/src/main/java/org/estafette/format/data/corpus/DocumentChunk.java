@@ -14,9 +14,7 @@ import org.estafette.format.data.folder.DocumentCandidate;
  * @param text in UTF-8
  * @param last whether the document ends with it
  */
-@SuppressWarnings("ArrayRecordComponent")
-public // never compared
-record DocumentChunk(
+public record DocumentChunk(
     DocumentCandidate file, String source, long key, long offset, byte[] text, boolean last) {
   public static final int BYTES = 1 << 20;
 

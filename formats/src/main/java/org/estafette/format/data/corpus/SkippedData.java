@@ -108,7 +108,7 @@ public final class SkippedData {
     return text < bytes;
   }
 
-  /** Refuses a path if those of these files that cannot be read have more bytes than are used. */
+  /** Refuses a path if its unreadable files have more bytes than are used. */
   public static void refuseIfLarger(
       Path path, List<DocumentCandidate> files, long used, Charset encoding)
       throws UnreadableDataException {

@@ -13,24 +13,16 @@ import org.estafette.format.data.folder.UnsupportedFormats;
 import org.estafette.notice.Notice;
 import org.jspecify.annotations.Nullable;
 
-/** The files at a path that hold text for training and for validation. */
-public final class TextFiles implements AutoCloseable {
-  private final CorpusStream all;
-  private final CorpusStream training;
-  private final @Nullable CorpusStream validation;
-  private final List<Notice> notices;
-
-  private TextFiles(
-      CorpusStream all,
-      CorpusStream training,
-      @Nullable CorpusStream validation,
-      List<Notice> notices) {
-    this.all = all;
-    this.training = training;
-    this.validation = validation;
-    this.notices = notices;
-  }
-
+/**
+ * The files at a path that hold text for training and for validation.
+ *
+ * @param main the text for training; for data that is only measured, that text
+ * @param validation the files for validation beside {@code main}; null if there are none
+ * @param notices say which file is what; none if all are used alike
+ */
+public record TextFiles(
+    CorpusStream all, CorpusStream main, @Nullable CorpusStream validation, List<Notice> notices)
+    implements AutoCloseable {
   public static TextFiles open(Path path, FileOptions options, SplitUse use)
       throws UnreadableDataException {
     CorpusStream all = CorpusStream.open(path, options);
@@ -79,24 +71,9 @@ public final class TextFiles implements AutoCloseable {
         notices);
   }
 
-  /** The text for training; for data that is only measured, that text. */
-  public CorpusStream main() {
-    return training;
-  }
-
-  /** Files that are for validation beside {@link #main}; null if there are none. */
-  public @Nullable CorpusStream validation() {
-    return validation;
-  }
-
   /** Whether everything at the path is plain text of one split. */
   boolean isPlain() {
-    return training.files().size() == all.files().size() && training.isPlain();
-  }
-
-  /** Lines that say which file is what; none if all are used alike. */
-  public List<Notice> notices() {
-    return notices;
+    return main.files().size() == all.files().size() && main.isPlain();
   }
 
   @Override

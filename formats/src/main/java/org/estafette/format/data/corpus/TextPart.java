@@ -10,9 +10,7 @@ import org.estafette.format.data.folder.DocumentCandidate;
  * @param offset its position in the document, in bytes
  * @param last whether the document ends with it
  */
-@SuppressWarnings("ArrayRecordComponent")
-public // never compared
-record TextPart(byte[] text, boolean training, Origin origin, long offset, boolean last) {
+public record TextPart(byte[] text, boolean training, Origin origin, long offset, boolean last) {
   /**
    * The document that a part belongs to.
    *

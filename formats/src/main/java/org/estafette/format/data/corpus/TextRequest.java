@@ -165,7 +165,7 @@ public final class TextRequest {
     return request.measuring() || SHARE.read(given) != null ? null : local(given);
   }
 
-  /** A path; for a name on the Hub, which is not looked up, one where nothing is. */
+  /** The given path. A name on the Hub is not looked up, and becomes a path that does not exist. */
   private static Path local(String given) {
     DataSetName name = DataSetName.of(given);
     return name == null

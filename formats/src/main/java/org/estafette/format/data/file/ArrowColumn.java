@@ -127,9 +127,7 @@ final class ArrowColumn {
           "ARROW:extension:name".equals(entry.key()) && "arrow.json".equals(entry.value());
     }
 
-    for (ArrowColumn child : children) {
-      child.decodeJson();
-    }
+    children.forEach(ArrowColumn::decodeJson);
   }
 
   void load(Buffers batch) throws IOException {

@@ -34,13 +34,19 @@ import org.estafette.format.chat.VisibleText;
 public record CsvForm(int above, String title, char separator, boolean padded, boolean found) {
   /** How much of a file may be taken for layout. */
   public enum Rules {
-    /** Nothing. */
+    /** Nothing is taken for layout. */
     LITERAL,
-    /** Titles, and spaces if the header has them too. Texts that are joined need their spaces. */
+    /**
+     * Titles are layout, and so are spaces if the header has them too. Other spaces stay, because
+     * texts that are joined need them.
+     */
     BY_HEADER,
-    /** Also a space that follows most separators. */
+    /** As {@link #BY_HEADER}, and a space that follows most separators is layout too. */
     BY_ROWS,
-    /** Also whole rows above the header, as spreadsheets have them for groups of columns. */
+    /**
+     * As {@link #BY_ROWS}, and so are whole rows above the header, which spreadsheets have for
+     * groups of columns.
+     */
     TABLE
   }
 
@@ -137,7 +143,10 @@ public record CsvForm(int above, String title, char separator, boolean padded, b
         .orElseThrow();
   }
 
-  /** The filled cells of the row with which these lines begin. A line of invalid CSV is one. */
+  /**
+   * The non-empty cells of the row with which these lines begin. A line of invalid CSV counts as
+   * one cell.
+   */
   private static List<String> cells(List<String> texts, char separator) {
     // A name in quotes may have line breaks.
     boolean open = texts.getFirst().chars().filter(c -> c == '"').count() % 2 == 1;

@@ -37,7 +37,10 @@ public final class JsonRecords implements Records {
   /** Maximum number of field names to list in a message: some objects have thousands. */
   public static final int MAX_NAMES = 20;
 
-  /** Not where a comma or a colon is missing: a quote within a text may have ended it early. */
+  /**
+   * Matches Jackson's message about an unexpected character, except where a comma or a colon is
+   * missing: there, a quote within a text may have ended the text early.
+   */
   private static final Pattern UNEXPECTED =
       Pattern.compile(
           "Unexpected character \\('([/#`'“”\uFEFF,}\\]])'(?!.*(comma|colon|escape|numeric))");

@@ -25,8 +25,6 @@ public record RangeFile(String name, long size, long changed, DataFile format, R
 
   /** The bytes cannot be had, which says nothing against the data. */
   public static final class Outage extends IOException {
-    private static final long serialVersionUID = 1;
-
     private final String file;
     private final String reason;
     private final boolean lasting;
@@ -61,7 +59,7 @@ public record RangeFile(String name, long size, long changed, DataFile format, R
       return new UnreadableDataException(file, 0, reason, this);
     }
 
-    /** For those who would wait for its end. */
+    /** Throws if the outage is lasting, so that callers do not wait for its end. */
     public void checkPassing() throws UnreadableDataException {
       if (lasting) {
         throw unreadable();

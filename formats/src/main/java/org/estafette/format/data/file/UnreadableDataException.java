@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Thrown if data cannot be read; the message names the file, the position and the reason. */
 public final class UnreadableDataException extends IOException {
-  private static final long serialVersionUID = 1;
-
   /** For a table that holds no texts. */
   public static final String LABEL_ADVICE = "; to predict a column, name it with --label";
 
@@ -61,7 +59,7 @@ public final class UnreadableDataException extends IOException {
         null);
   }
 
-  /** For a table without rows, whose columns are then beside the point. */
+  /** The failure for a table without rows, which is reported instead of missing columns. */
   public static UnreadableDataException noRows(String file) {
     return new UnreadableDataException(file, "it has no rows (expected at least one)");
   }

@@ -25,7 +25,7 @@ public record DataSetName(HubName hub, List<String> choice) {
   private static final Pattern FORM =
       Pattern.compile("([^:@\\[]+/[^:@\\[]+)(@[^:@]+)?([:\\[][^@\\p{Cc}]+|)(@[^:@]+)?");
 
-  /** The ends of the names of files, which are missing rather than on the Hub. */
+  /** Matches names that end like a file's, so that a missing file is not looked up on the Hub. */
   private static final Pattern FILE = Pattern.compile("(?i)[^:@]*\\.(bin|zip|md|gz|zstd?)");
 
   /** The name that a text spells; null if it spells none, or if there is such a file or folder. */

@@ -113,7 +113,7 @@ public final class FolderScanner extends SimpleFileVisitor<Path> {
     return Files.exists(folder.resolve(RUN_MARK));
   }
 
-  /** Whether it is the folder of a run, or a link into one. */
+  /** Whether a path is the folder of a run, or a link into one. */
   private boolean isInRun(Path path) {
     if (!Files.isSymbolicLink(path)) {
       return Files.isDirectory(path) && isMarked(path);

@@ -1,5 +1,6 @@
 package org.estafette.format.data.folder;
 
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -24,14 +25,8 @@ public final class SourceNames {
     }
     String prefix = candidates.getFirst().name();
     for (DocumentCandidate candidate : candidates) {
-      String name = candidate.name();
-      int same = 0;
-      while (same < prefix.length()
-          && same < name.length()
-          && prefix.charAt(same) == name.charAt(same)) {
-        same++;
-      }
-      prefix = prefix.substring(0, same);
+      int differs = Arrays.mismatch(prefix.toCharArray(), candidate.name().toCharArray());
+      prefix = differs < 0 ? prefix : prefix.substring(0, differs);
     }
     return new SourceNames(root, prefix.lastIndexOf('/') + 1);
   }

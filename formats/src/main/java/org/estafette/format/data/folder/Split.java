@@ -1,6 +1,7 @@
 package org.estafette.format.data.folder;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The parts of a data set, with the words by which the library {@code datasets} knows them. */
 public enum Split {
@@ -37,12 +39,7 @@ public enum Split {
   /** The split that a name holds as a whole word: {@code my-val2}, but not {@code medieval}. */
   public static Optional<Split> in(String name) {
     List<String> all = List.of(BETWEEN_WORDS.split(name.toLowerCase(Locale.ROOT)));
-    for (Split split : values()) {
-      if (all.stream().anyMatch(split.words::contains)) {
-        return Optional.of(split);
-      }
-    }
-    return Optional.empty();
+    return Stream.of(values()).filter(split -> !Collections.disjoint(all, split.words)).findFirst();
   }
 
   /** Whether a name is one of the words and nothing else. */
@@ -66,7 +63,7 @@ public enum Split {
         : splits;
   }
 
-  /** The same by their names, of which those of shards may be any, such as "train_sft". */
+  /** The name of each file's split. Shards may have any such name, as "train_sft". */
   public static Map<String, String> namesOf(List<String> paths) {
     Map<String, String> names = new HashMap<>();
     for (String path : paths) {

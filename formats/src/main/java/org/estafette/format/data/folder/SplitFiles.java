@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 
@@ -75,8 +76,6 @@ public record SplitFiles(
   }
 
   private static List<String> concat(List<String> first, List<String> second) {
-    List<String> both = new ArrayList<>(first);
-    both.addAll(second);
-    return both;
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 }

@@ -63,7 +63,9 @@ public final class HubData {
     return data.folder;
   }
 
-  /** The same without the network; null if the cache lacks something. */
+  /**
+   * The folder for a path or a name, without using the network; null if the cache lacks something.
+   */
   public static @Nullable Path cachedFolder(String given, SplitUse use) {
     DataSetName name = DataSetName.of(given);
     if (name == null) {
@@ -369,7 +371,8 @@ public final class HubData {
    */
   private IOException choose(String seen, Collection<String> choices, List<String> example) {
     return new ModelFileException(
-        "%s (expected one of %s); name it as in %s".formatted(seen, listed(choices), new DataSetName(name.hub(), example)));
+        "%s (expected one of %s); name it as in %s"
+            .formatted(seen, listed(choices), new DataSetName(name.hub(), example)));
   }
 
   private static String listed(Collection<String> names) {

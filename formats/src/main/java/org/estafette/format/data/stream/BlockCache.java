@@ -236,7 +236,8 @@ final class BlockCache {
         notices.accept(
             Notice.of(
                 Label.WAITING,
-                "for the next block of the corpus%s (%s s so far)".formatted(cause, waited.toSeconds())));
+                "for the next block of the corpus%s (%s s so far)"
+                    .formatted(cause, waited.toSeconds())));
         due = waited.multipliedBy(4).plus(QUIET);
         told = true;
       }

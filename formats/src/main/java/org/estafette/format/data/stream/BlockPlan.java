@@ -151,7 +151,7 @@ final class BlockPlan {
     return before[before.length - 1];
   }
 
-  /** The number of a piece among those of all files. */
+  /** The number of a piece, counted over all files. */
   int number(Piece piece) {
     return before[piece.file()] + piece.number();
   }

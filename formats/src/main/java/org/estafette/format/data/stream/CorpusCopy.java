@@ -33,7 +33,7 @@ final class CorpusCopy {
   private final Consumer<Notice> notices;
   private @Nullable SourceBlocks blocks;
 
-  /** In blocks; 0 unless an outage is why the node does without the files. */
+  /** An interval in blocks; 0 unless the node does without the files because of an outage. */
   private int interval;
 
   private int untilLook;
@@ -119,7 +119,7 @@ final class CorpusCopy {
     }
   }
 
-  /** Also null if this machine may not read them. */
+  /** As {@link #find}, but the result is also null if this machine may not read the files. */
   private @Nullable CorpusListing findPermitted(String given, Hub hub) throws RangeFile.Outage {
     try {
       return find(request, tokenizer, given, copy, hub);

@@ -157,8 +157,8 @@ record CorpusListing(
   }
 
   /**
-   * The same for two copies of the training files, wherever they lie. It does not see their
-   * content.
+   * A digest of the training files' names and sizes, which is equal for copies in different
+   * folders.
    */
   String digest() {
     return KnownDigests.ofLines(

@@ -22,7 +22,9 @@ final class FetchedBlocks {
   /** Attempts in a row that bring nothing, after which the user is told why. */
   private static final int ATTEMPTS = 10;
 
-  /** After so many answers that it has no such block, the coordinator is believed. */
+  /**
+   * After the coordinator has answered this often that it has no such block, the node believes it.
+   */
   private static final int REFUSALS = 3;
 
   private final StreamedCorpus.Coordinator coordinator;

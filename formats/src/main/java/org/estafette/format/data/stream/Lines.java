@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * @param first where they begin in the file, in that unit
  * @param fault null if the file can be read beyond them
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
 record Lines(byte[] text, Damage.Unit unit, long first, @Nullable Fault fault) {
   /** Longer ones are refused, since a piece is held in memory. */
   static final int LONGEST = 1 << 28;

@@ -74,7 +74,9 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   /** Empty until the first blocks have been read. */
   private volatile List<CorpusBlocks.Source> described = List.of();
 
-  /** Only the first blocks are shown, since the others are made while the run trains. */
+  /**
+   * Shows the progress of the first blocks only, since the others are made while the run trains.
+   */
   private volatile ReadProgress progress = ReadProgress.NONE;
 
   /** Lists the files, and reads none whole. */

@@ -34,7 +34,7 @@ public final class ParquetRanges {
   /** A file begins and ends with these letters. */
   private static final byte[] MAGIC = "PAR1".getBytes(StandardCharsets.US_ASCII);
 
-  /** Before the last of them stands the length of the footer. */
+  /** A file ends with the length of its footer and the four letters of {@link #MAGIC}. */
   private static final int TAIL = Integer.BYTES + 4;
 
   /** What is known of a file. Its lock keeps two threads from fetching the same footer. */
@@ -46,7 +46,7 @@ public final class ParquetRanges {
   private final long keptBytes;
   private final Map<String, Known> files = new ConcurrentHashMap<>();
 
-  /** Those of the latest files, whose pieces need one request less. */
+  /** The footers of the latest files, which save a request for each of their pieces. */
   private final SequencedMap<String, byte[]> footers = new LinkedHashMap<>(16, 0.75f, true);
 
   private long footerBytes;

@@ -39,7 +39,7 @@ final class PieceDamage {
     this.share += (1 - this.share) * share;
   }
 
-  /** The same for a failure that ends the reading of the piece. */
+  /** Records a failure that ends the reading of the piece. */
   void add(Damage.Unit unit, long at, long bytes, double share, UnreadableDataException failure) {
     add(Damage.Kind.UNREADABLE, unit, at, 1, bytes, share, reason(failure));
     refuseWith(failure);

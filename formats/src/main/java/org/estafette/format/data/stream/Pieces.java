@@ -17,9 +17,7 @@ interface Pieces {
   }
 
   /** A sink throws this to end the reading of a piece early. */
-  final class Enough extends IOException {
-    private static final long serialVersionUID = 1;
-  }
+  final class Enough extends IOException {}
 
   List<RangeFile> files();
 
@@ -78,7 +76,10 @@ interface Pieces {
     return Math.max(Math.clamp(all >> 12, 1 << 16, 1 << 19), all >> 21);
   }
 
-  /** The same in a compressed file. zstd unpacks in steps that would make smaller ones uneven. */
+  /**
+   * The size of a piece in a compressed file. zstd unpacks in steps that would make smaller pieces
+   * uneven.
+   */
   static long packedBytesFor(List<RangeFile> files) {
     return Math.max(bytesFor(files), 1 << 18);
   }

@@ -6,7 +6,7 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /** Recognises padding among tokens that have no mask. */
 final class Padding {
-  /** So many equal tokens in a row may be padding. */
+  /** A run of this many equal tokens may be padding. */
   static final int LENGTH = 8;
 
   private Padding() {}

@@ -67,7 +67,7 @@ public final class TokenCache {
     T read(Path folder, Arena arena) throws IOException;
   }
 
-  /** The same for an entry of any form. */
+  /** Returns an entry of any form, which {@code maker} writes if the cache lacks it. */
   public <T> T get(
       String name,
       String about,
@@ -80,7 +80,8 @@ public final class TokenCache {
       Platform.current().ownerOnly().createFolders(folder);
     } catch (IOException e) {
       throw new IOException(
-          "cannot cache tokenized text in %s: %s; set data.cache to another folder".formatted(folder, UnreadableDataException.reason(e)),
+          "cannot cache tokenized text in %s: %s; set data.cache to another folder"
+              .formatted(folder, UnreadableDataException.reason(e)),
           e);
     }
     Runnable release = reserve(ready, about);

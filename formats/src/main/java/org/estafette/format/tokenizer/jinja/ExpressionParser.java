@@ -15,13 +15,7 @@ import org.estafette.format.tokenizer.jinja.Lexer.Token;
 import org.jspecify.annotations.Nullable;
 
 /** A recursive-descent parser with one method per precedence level, lowest first. */
-final class ExpressionParser {
-  private final TokenReader tokens;
-
-  ExpressionParser(TokenReader tokens) {
-    this.tokens = tokens;
-  }
-
+record ExpressionParser(TokenReader tokens) {
   /**
    * Arguments of a call.
    *

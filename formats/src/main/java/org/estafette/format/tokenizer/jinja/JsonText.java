@@ -10,7 +10,7 @@ final class JsonText {
   private final boolean ascii;
   private final boolean sorted;
 
-  /** Of each level; null for a single line. */
+  /** The indentation of each level; null for a single line. */
   private final @Nullable String indent;
 
   private final String comma;

@@ -39,7 +39,7 @@ final class Lexer {
   private static final Pattern NUMBER =
       Pattern.compile("\\d+(_\\d+)*(\\.\\d+(_\\d+)*)?([eE][-+]?\\d+)?");
 
-  /** After a dot, as in {@code pairs.0.1}. */
+  /** Matches an index after a dot, as in {@code pairs.0.1}. */
   private static final Pattern INDEX = Pattern.compile("\\d+");
 
   private static final Pattern NAME = Pattern.compile("(?U)\\w+");

@@ -25,7 +25,7 @@ import org.estafette.memory.Precision;
  * anything else, not even by momentum or weight decay. The turns go on across rounds.
  */
 public final class AlternatingTrainer implements LocalTrainer {
-  /** Saved numbers before those of the two optimizers. */
+  /** How many numbers of the saved state precede those of the two optimizers. */
   private static final int OWN_NUMBERS = 3;
 
   private static final TrainedRound NOTHING =

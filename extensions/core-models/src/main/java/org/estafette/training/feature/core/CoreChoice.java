@@ -53,7 +53,10 @@ public enum CoreChoice implements Choice {
         .limited(CoreChoice::coreOfAdapters);
   }
 
-  /** Not checked when the keys are read: a node reads its own before it knows the run's. */
+  /**
+   * This is checked here and not with the keys, because a node reads its keys before it knows the
+   * run's.
+   */
   private static Optional<String> hasCore(RunPlan plan) {
     CoreSection core = CoreSection.of(plan.config());
     return when(

@@ -182,7 +182,7 @@ public final class CoreEngine extends JavaEngine {
     return super.lossFootprint().plus(submodels.lossFootprint());
   }
 
-  /** Weak workers among others count like these, which need more. */
+  /** A weak worker among full workers is counted as a full worker, which needs more memory. */
   @Override
   protected Footprint workerFootprint() {
     return switch (CoreSection.of(config).training()) {
@@ -192,7 +192,10 @@ public final class CoreEngine extends JavaEngine {
     };
   }
 
-  /** The core's start, and that part of a push for which its smaller gradient makes no room. */
+  /**
+   * The core's parameters at the start of a round, and the part of a push that does not fit into
+   * the core's smaller gradient.
+   */
   private Footprint ofCoreAlone() {
     long bytes = Float.BYTES * trained.layout().length();
     long vector = Float.BYTES * setup.model().layout().length();
@@ -242,7 +245,7 @@ public final class CoreEngine extends JavaEngine {
     return (double) base.layout().parameters() / base.full().parameters();
   }
 
-  /** Its size and who trains it here, for users. */
+  /** Tells users the core's size, and which workers of this machine train it. */
   private String describe() {
     Training training = CoreSection.of(config).training();
     List<Integer> weak = training == Training.CORE ? List.of() : CoreSection.of(config).weak();

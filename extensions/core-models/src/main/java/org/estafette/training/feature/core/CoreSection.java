@@ -50,7 +50,7 @@ public record CoreSection(Optional<CoreSize> size, Training training, List<Integ
                   + " in turn), \"full\" or \"core\".")
           .in(Scope.ADJUSTABLE);
 
-  /** Does not concern nodes that join. */
+  /** The list applies only to the coordinator's machine, not to nodes that join. */
   static final Option<List<Integer>> WEAK =
       Option.integers(
               "core.weak-workers",

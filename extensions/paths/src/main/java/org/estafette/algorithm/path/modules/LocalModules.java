@@ -26,7 +26,10 @@ public final class LocalModules implements ModuleStore {
   private final Map<Integer, Held> modules = new HashMap<>();
   private final List<Kept> snapshots = new ArrayList<>();
 
-  /** The copies of closed snapshots, by length. New ones would wait for the garbage collector. */
+  /**
+   * The vectors of closed snapshots, by length. They are reused, because new ones would pile up
+   * until a garbage collection.
+   */
   private final Map<Long, Deque<FlatVector>> spare = new HashMap<>();
 
   private record Held(FlatVector parameters, OuterOptimizer outer) {

@@ -81,7 +81,8 @@ public final class ModuleServer implements AutoCloseable {
     long room = memoryBytes / Float.BYTES - elements();
     if (length < 1 || length > room || lengths.putIfAbsent(module, length) != null) {
       throw new IllegalArgumentException(
-          "module %s of %s numbers (expected a new one of 1 to %s)".formatted(module, length, room));
+          "module %s of %s numbers (expected a new one of 1 to %s)"
+              .formatted(module, length, room));
     }
     if (length > transit.length()) {
       Pages.release(transit);

@@ -60,7 +60,8 @@ public final class PathModel implements Modules {
     if (rules.sizes().size() != plan.shape().paths()
         || rules.sizes().stream().anyMatch(size -> size < 1)) {
       throw new IllegalArgumentException(
-          "shard sizes=%s (expected one above 0 for each of %s paths)".formatted(rules.sizes(), plan.shape().paths()));
+          "shard sizes=%s (expected one above 0 for each of %s paths)"
+              .formatted(rules.sizes(), plan.shape().paths()));
     }
     this.plan = plan;
     this.store = store;

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.path.ModuleStore;
@@ -71,11 +72,8 @@ public final class RemoteModules implements ModuleStore {
     this.session = session;
     this.sender = sender;
     this.waiting = waiting;
-    long path = 0;
-    for (int level = 0; level < plan.shape().levels(); level++) {
-      path += plan.level(level).length();
-    }
-    this.window = path;
+    this.window =
+        IntStream.range(0, plan.shape().levels()).mapToLong(l -> plan.level(l).length()).sum();
     for (int module = 0; module < plan.shape().modules(); module++) {
       int host = hostOf.get(module);
       if (underWay.putIfAbsent(host, 0L) == null) {

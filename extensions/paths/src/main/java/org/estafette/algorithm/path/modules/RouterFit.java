@@ -23,7 +23,10 @@ public final class RouterFit {
   private static final int STARTS = 4;
   private static final int ITERATIONS = 25;
 
-  /** Long enough that a prefix is a small part of it, and that few windows span two. */
+  /**
+   * The tokens of a passage: so many that a prefix is a small part of it, and that few windows span
+   * two passages.
+   */
   private static final int PASSAGE = 1024;
 
   private static final int WINDOWS_PER_PASSAGE = 4;

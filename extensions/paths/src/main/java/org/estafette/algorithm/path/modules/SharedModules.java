@@ -87,9 +87,9 @@ public final class SharedModules implements SharedModel {
   }
 
   /**
-   * The path that lags most. A change costs the worker its moments, so its own path may lead by a
-   * turn. Each other worker on a path counts as a turn that the path has had, or else all would
-   * rush to the same one.
+   * Chooses the path that lags most. A worker that changes its path loses its moments, so its own
+   * path may lead by one turn. Each other worker on a path counts as a turn that the path has had,
+   * or else all workers would rush to the same path.
    */
   @Override
   public int chooseShard(Workers.Worker worker, Workers workers, long[] progress, double uniform) {

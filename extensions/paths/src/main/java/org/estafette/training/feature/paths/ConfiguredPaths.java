@@ -75,7 +75,8 @@ public final class ConfiguredPaths {
     if (!ranges.isEmpty() && end != blocks) {
       throw refusal(
           config,
-          "paths.layers = %s (expected a sum of %s, the model's layers)".formatted(PathsSection.of(config).layers(), blocks));
+          "paths.layers = %s (expected a sum of %s, the model's layers)"
+              .formatted(PathsSection.of(config).layers(), blocks));
     }
     return ranges.isEmpty() ? PathPlan.evenly(blocks, shape.levels()) : List.copyOf(ranges);
   }

@@ -19,6 +19,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.CompositeModel;
 import org.estafette.training.exchange.NodeFootprint;

@@ -30,16 +30,14 @@ public final class RoutedData {
    */
   public static SettledData routed(SettledData data) {
     RunConfig config = data.config();
-    PathShape shape = PathsSection.of(config).shape().orElse(null);
+    PathsSection paths = PathsSection.of(config);
+    PathShape shape = paths.shape().orElse(null);
     if (shape == null) {
       return data;
     }
     Dataset whole = data.dataset();
-    if (PathsSection.of(config).router().isEmpty()) {
-      int prefix =
-          PathsSection.of(config).prefix() > 0
-              ? PathsSection.of(config).prefix()
-              : RouterFit.prefix(whole);
+    if (paths.router().isEmpty()) {
+      int prefix = paths.prefix() > 0 ? paths.prefix() : RouterFit.prefix(whole);
       Router fitted =
           RouterFit.fit(whole, shape.paths(), prefix, config.model().context(), config.seed());
       config =

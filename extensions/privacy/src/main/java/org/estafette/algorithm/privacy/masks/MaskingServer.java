@@ -33,9 +33,9 @@ import org.estafette.memory.Lease;
  * Secure aggregation (after Bonawitz et al., CCS 2017) around a server of synchronous rounds, which
  * learns the mean of a round's pushes, but no individual push.
  *
- * <pre>
+ * <pre>{@code
  * yᵢ = round(Δᵢ) + own maskᵢ + Σ_{j > i} maskᵢⱼ − Σ_{j < i} maskᵢⱼ    modulo 2²⁴
- * </pre>
+ * }</pre>
  *
  * <p>The masks of two workers cancel in the sum. Once all remaining workers have pushed, they
  * reveal the seeds of their own masks and of those shared with workers that dropped out. The inner
@@ -63,7 +63,10 @@ public final class MaskingServer extends ForwardingServer {
   /** Workers whose seeds the server waits for; empty while it waits for pushes. */
   private SortedSet<Integer> asked = new TreeSet<>();
 
-  /** Who came or went since then: the inner server must count the pushes that are in the sum. */
+  /**
+   * Joins and departures since the seeds were asked for. They wait, because the inner server must
+   * count the pushes that are in the sum.
+   */
   private final List<Event> postponed = new ArrayList<>();
 
   /** Identifies the current round: generation, version, and a round number that is never reused. */

@@ -181,7 +181,8 @@ public final class RegionServer implements ServingWorker {
   public RegionServer(ServerWorker upstream, ParameterServer region, Plan plan) {
     if (plan.shards().length != region.plan().shardSizes().length) {
       throw new IllegalArgumentException(
-          "region: shards=%s (expected %s, as in its server's plan)".formatted(plan.shards().length, region.plan().shardSizes().length));
+          "region: shards=%s (expected %s, as in its server's plan)"
+              .formatted(plan.shards().length, region.plan().shardSizes().length));
     }
     this.upstream = upstream;
     this.region = region;

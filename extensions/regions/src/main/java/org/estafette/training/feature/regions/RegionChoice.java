@@ -35,7 +35,7 @@ public enum RegionChoice implements Choice {
               EACH_STEP_ONCE)
           .limited(RegionChoice::shardsOfRegions)),
 
-  /** The same in a simulation whose regions have no names. */
+  /** Regions with servers in a simulation whose regions have no names. */
   SIMULATED(
       Terms.of(null, "simulated regions")
           .askedByKey("simulation.regions.servers", "simulation.regions.servers = false")

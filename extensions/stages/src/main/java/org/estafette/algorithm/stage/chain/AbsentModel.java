@@ -12,7 +12,7 @@ import org.estafette.memory.Layout;
  * What optimizers and data transforms get in place of the whole model, which no part of a chain
  * has. Most never use it; the others are told why they cannot.
  */
-final class AbsentModel implements Model {
+record AbsentModel(Layout layout) implements Model {
   static final Losses LOSSES =
       new Losses() {
         @Override
@@ -31,23 +31,12 @@ final class AbsentModel implements Model {
         }
       };
 
-  private final Layout layout;
-
-  AbsentModel(Layout layout) {
-    this.layout = layout;
-  }
-
   private static UnsupportedOperationException missing(String user) {
     return new UnsupportedOperationException(
         "the "
             + user
             + " evaluates the whole model, which is divided into stages: choose another, or train"
             + " with --stages 1");
-  }
-
-  @Override
-  public Layout layout() {
-    return layout;
   }
 
   @Override

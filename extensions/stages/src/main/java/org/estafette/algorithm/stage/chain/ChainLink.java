@@ -2,6 +2,8 @@ package org.estafette.algorithm.stage.chain;
 
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
+import org.estafette.algorithm.train.TrainerLostException;
+import org.estafette.device.Cancellation;
 
 /** How the driver of a chain, as host 0, talks to the stages. Used by one thread at a time. */
 public interface ChainLink extends PacketSender, AutoCloseable {

@@ -46,7 +46,7 @@ sealed interface ChainMessage {
   /** To the stage before: the payload has their gradient. */
   record Backward(long microBatch) implements ChainMessage {}
 
-  /** From the last stage to the first, a piece of a tied table's gradient; back, the sum. */
+  /** A piece of a tied table's gradient, from the last stage to the first. The sum is sent back. */
   record Tied() implements ChainMessage {}
 
   /**

@@ -19,6 +19,7 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.PushPreparation;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
+import org.estafette.algorithm.train.TrainerLostException;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.algorithm.train.TrainerState;
 import org.estafette.device.Device;
@@ -66,7 +67,7 @@ public final class ChainTrainer implements LocalTrainer {
   private boolean shifted;
   private long optimizerStep;
 
-  /** The optimizer's scalars, from the last stage that has any; empty if they are 0. */
+  /** The optimizer's scalars, from the last stage that has any; empty if all are 0. */
   private List<Double> numbers = List.of();
 
   private @Nullable DriverRound round;
@@ -227,7 +228,7 @@ public final class ChainTrainer implements LocalTrainer {
   private void resetOptimizer() {
     optimizerStep = 0;
     numbers = List.of();
-    stages.restore(_ -> new ChainMessage.Restore(true, List.of()));
+    stages.restore(new ChainMessage.Restore(true, List.of()));
   }
 
   /** Whether the two copies of a tied table may differ. */
@@ -351,7 +352,8 @@ public final class ChainTrainer implements LocalTrainer {
     boolean twice = drifts() && state.moments().size() == 2 * moments;
     if (state.moments().size() != moments && !twice) {
       throw new IllegalArgumentException(
-          "state with %s moments (expected %s for %s)".formatted(state.moments().size(), moments, options.optimizer()));
+          "state with %s moments (expected %s for %s)"
+              .formatted(state.moments().size(), moments, options.optimizer()));
     }
     state.moments().forEach(moment -> checkLength("moment", moment));
     for (int i = 0; i < moments; i++) {
@@ -360,7 +362,7 @@ public final class ChainTrainer implements LocalTrainer {
           inFloat32(state.moments().get(i)),
           inFloat32(state.moments().get(twice ? moments + i : i)));
     }
-    stages.restore(_ -> new ChainMessage.Restore(false, state.numbers()));
+    stages.restore(new ChainMessage.Restore(false, state.numbers()));
     numbers = state.numbers();
     optimizerStep = state.optimizerStep();
   }

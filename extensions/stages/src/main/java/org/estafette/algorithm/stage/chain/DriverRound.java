@@ -16,7 +16,7 @@ import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.memory.Coverage;
 import org.jspecify.annotations.Nullable;
 
-/** The driver's way through one round of training: it sends the batches, and counts the losses. */
+/** The driver's side of one round of training: it sends the batches, and counts the losses. */
 final class DriverRound {
   private final ChainPlan plan;
   private final RemoteStages stages;

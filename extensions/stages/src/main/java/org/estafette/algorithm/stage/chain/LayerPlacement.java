@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleBiFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.estafette.algorithm.model.LayerRange;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,10 @@ public final class LayerPlacement {
   /** Recomputing adds a forward pass to the two or three that a stage takes anyway. */
   private static final double RECOMPUTING = 1.4;
 
-  /** Layers move only for a gain above this, as their weights may have to be fetched. */
+  /**
+   * Layers move only if that speeds the chain up by more than this factor, as their weights may
+   * have to be fetched.
+   */
   private static final double WORTH_MOVING = 1.25;
 
   /**
@@ -150,13 +154,11 @@ public final class LayerPlacement {
 
   /** The ranges that the hosts hold, and one for each gap, as after the loss of a stage. */
   private List<LayerRange> heldRanges(List<Host> hosts) {
-    List<LayerRange> held = new ArrayList<>();
-    for (Host host : hosts) {
-      if (host.held() != null) {
-        held.add(host.held());
-      }
-    }
-    held.sort(Comparator.comparingInt(LayerRange::first));
+    List<LayerRange> held =
+        hosts.stream()
+            .flatMap(host -> Stream.ofNullable(host.held()))
+            .sorted(Comparator.comparingInt(LayerRange::first))
+            .toList();
     List<LayerRange> ranges = new ArrayList<>();
     int first = 0;
     for (LayerRange range : held) {
@@ -235,9 +237,11 @@ public final class LayerPlacement {
     return order;
   }
 
-  /** The best way for some first stages to cover the layers up to some end. */
+  /** The best division of the first layers among the first stages. */
   private record Prefix(List<LayerRange> ranges, double slowest, double squares) {
-    /** Among ways with the same slowest stage, the sum of squares prefers the most even. */
+    /**
+     * Among divisions with the same slowest stage, the sum of squares prefers the most even one.
+     */
     boolean beats(@Nullable Prefix other) {
       return other == null
           || slowest < other.slowest

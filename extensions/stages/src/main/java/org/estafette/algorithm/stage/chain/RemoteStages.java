@@ -114,10 +114,10 @@ final class RemoteStages {
   }
 
   /** Sends a message to each stage, and waits until all have taken it. */
-  void restore(IntFunction<ChainMessage.Restore> messages) {
+  void restore(ChainMessage.Restore message) {
     transfer(
-        stage -> List.of(messages.apply(stage)),
-        (stage, message) -> post.send(plan.host(stage), message),
+        _ -> List.of(message),
+        (stage, _) -> post.send(plan.host(stage), message),
         ChainMessage.Taken.class,
         (_, _) -> {});
   }

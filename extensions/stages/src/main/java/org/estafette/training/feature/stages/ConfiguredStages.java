@@ -70,7 +70,10 @@ public final class ConfiguredStages {
     return find(parts).orElseThrow();
   }
 
-  /** Empty if the plan allows no chains. Only a coordinator asks, so they are built then. */
+  /**
+   * The stages of a run's parts; empty if the plan allows no chains. They are built on the first
+   * call, which only a coordinator makes.
+   */
   public static Optional<ConfiguredStages> find(RunParts parts) {
     if (!StageChoice.isAllowedIn(parts.plan())) {
       return Optional.empty();
@@ -100,7 +103,7 @@ public final class ConfiguredStages {
     return ChainSettings.schedule(config);
   }
 
-  /** Whoever asks for recomputation is short of memory too. */
+  /** A run that asks for recomputation counts as short of memory. */
   private MicroBatches microBatches(int stages, boolean recompute) {
     long steps = Math.max(1, budget.steps());
     return microBatches.computeIfAbsent(
@@ -207,7 +210,7 @@ public final class ConfiguredStages {
         local.count() > 1);
   }
 
-  /** The same for virtual time, where speeds are not measured and all hosts share a device. */
+  /** A host for virtual time, where speeds are not measured and all hosts share a device. */
   public StageParts newSimulatedHost() {
     Device device = devices.of(0);
     return newHost(

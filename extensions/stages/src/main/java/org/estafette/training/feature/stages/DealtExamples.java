@@ -52,7 +52,10 @@ final class DealtExamples implements BatchSource {
     }
   }
 
-  /** The longest first, each to the emptiest sequence; false if one does not fit that way. */
+  /**
+   * Puts the longest examples first, each into the emptiest sequence; false if one does not fit
+   * that way.
+   */
   private boolean deal(Batch.Tokens into) {
     int[] filled = new int[into.size()];
     for (Span example : examples()) {

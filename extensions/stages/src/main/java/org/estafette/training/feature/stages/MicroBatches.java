@@ -19,13 +19,18 @@ import org.estafette.training.config.RunConfig;
  * @param size sequences of a micro-batch
  */
 record MicroBatches(int sequences, int length, int size) {
-  /** With so many for each stage but one, a flushed chain is busy for 8/9 of the time. */
+  /**
+   * With this many micro-batches for each stage but one, a flushed chain is busy for 8/9 of the
+   * time.
+   */
   private static final int PER_STAGE = 8;
 
-  /** With fewer tokens, reading the weights takes longer than computing with them. */
+  /**
+   * In a micro-batch of fewer tokens, reading the weights takes longer than computing with them.
+   */
   private static final int LEAST_TOKENS = 64;
 
-  /** More tokens at once take memory, and gain nothing. */
+  /** A micro-batch of more tokens takes memory, and gains nothing. */
   private static final int MOST_TOKENS = 2048;
 
   /** The idle share from which users are told. */

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * read for their digests only when the first host asks, on a thread of their own.
  */
 public final class ServedStages implements FileExtension.Served {
-  /** Named like files, so that every route carries them. */
+  /** These are named like files, so that every route carries them. */
   static final String FACTS = KnownDigests.ofLines(List.of("the facts for stages"));
 
   static final String TENSORS = KnownDigests.ofLines(List.of("the tensors of the frozen model"));
@@ -48,7 +48,6 @@ public final class ServedStages implements FileExtension.Served {
   /** How long a request waits for the digests before it is told to come again. */
   private static final long WAIT_MILLIS = 300;
 
-  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Index(byte[] list, Map<String, MemorySegment> byDigest) {}
 
   private final RunParts parts;
@@ -75,7 +74,10 @@ public final class ServedStages implements FileExtension.Served {
     return tensor == null || from < 0 ? null : new TensorStream(tensor, from);
   }
 
-  /** Every node asks, so a failure here must not keep workers with the whole model out. */
+  /**
+   * Every node asks for the facts, so a failure here must not keep out the workers with the whole
+   * model.
+   */
   private StageFacts facts() throws FileNotFoundException {
     Optional<StageFacts> known = Optional.empty();
     try {

@@ -96,7 +96,7 @@ final class StageCosts implements LayerCosts {
         / Math.max(1, examples.stream().mapToLong(Example::length).sum());
   }
 
-  /** The sizes here hold for any host; this says what they come to on the local devices. */
+  /** Converts the sizes here, which hold for any host, to those on the local devices. */
   DeviceCosts ofDevice() {
     return new DeviceCosts(device);
   }

@@ -119,7 +119,10 @@ public final class StageFit implements OtherFit {
             "stages.schedule", "flush", "stages.schedule = stash may need too much memory"));
   }
 
-  /** Stages here must fit without a saving, and those on nodes get by with as little as a flush. */
+  /**
+   * Local stages must fit without any saving. Stages on other nodes must need no more memory than
+   * with a flush.
+   */
   private boolean hasRoomForStash() {
     return plan.othersCanJoin()
         ? chains(plan, inputs.model()).cutsStepsForAllStages()
@@ -134,7 +137,9 @@ public final class StageFit implements OtherFit {
     return RunSize.of(plan.config().model(), 1);
   }
 
-  /** Only a smaller base helps stages, and only if they are all here. */
+  /**
+   * The sizes to try. Only a smaller base helps stages, and only if they are all on this machine.
+   */
   private List<RunSize> bases() {
     boolean rounds = placement.allowed().contains(Saving.BASE) && !plan.othersCanJoin();
     return rounds ? MemoryFit.bases(wanted()) : List.of(wanted());
@@ -147,7 +152,10 @@ public final class StageFit implements OtherFit {
     }
   }
 
-  /** Also for a run that has not asked for any. They are only counted, so no host asks them. */
+  /**
+   * The chains that a run would have, even if it has not asked for any. They serve only for
+   * estimates, so no host asks them for a worker's needs.
+   */
   private ConfiguredStages chains(RunPlan tried, ConfiguredModel model) {
     return new ConfiguredStages(
         tried, inputs.feed(), model, inputs.devices(), () -> new WorkerNeed(0, 0, 0));

@@ -76,7 +76,8 @@ final class StageMemoryPlan {
     this.local =
         new LocalStages(
             hosts, threads, each, each + NodeMemory.process(HOST_JVM, threads) + streams);
-    Optional<Footprint> placed = hosts <= 1 ? oneStage(each) : allStages(each);
+    Optional<Footprint> placed =
+        hosts <= 1 ? oneStage(each) : chain(each).map(all -> footprint(all, false));
     this.stages = placed.orElseGet(this::least);
     this.fits = placed.isPresent() && need(own).fits(room);
   }
@@ -124,7 +125,10 @@ final class StageMemoryPlan {
     return placement.processes() ? Math.ceilDiv(hosts, machine.gpus()) * DeviceCosts.PROCESS : 0;
   }
 
-  /** The other hosts are unknown, so this one counts with an even share, or what fits of that. */
+  /**
+   * The other hosts are unknown, so the local stage is assumed to get an even share of the layers,
+   * or as many of those as fit.
+   */
   private Optional<Footprint> oneStage(long memory) {
     if (hosts == 0) {
       return Optional.of(Footprint.NONE);
@@ -146,10 +150,6 @@ final class StageMemoryPlan {
     boolean recompute = costs.memory(range, stage, length, false) > memory;
     return Optional.of(costs.footprint("stage", range, stage, length, recompute))
         .filter(footprint -> footprint.bytes() <= memory);
-  }
-
-  private Optional<Footprint> allStages(long memory) {
-    return chain(memory).map(chain -> footprint(chain, false));
   }
 
   private Optional<Chain> chain(long memory) {

@@ -29,6 +29,7 @@ import org.estafette.training.memory.MemoryNeed;
 import org.estafette.training.memory.MemoryPlan;
 import org.estafette.training.memory.NodeMemory;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.run.RunParts;
 
 /**
  * What a stage host opens: a device, and the frozen weights of the layers that it is given. It

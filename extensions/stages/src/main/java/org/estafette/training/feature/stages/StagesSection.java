@@ -119,7 +119,7 @@ public record StagesSection(
         SimulatedStagesSection.read(v));
   }
 
-  /** Layers that are divided by hand also say how many stages there are. */
+  /** The number of stages, which follows from {@code stages.layers} if the count is "auto". */
   public static int count(SectionReader v) {
     return v.get(COUNT).orElse(v.get(LAYERS).size());
   }
@@ -129,7 +129,10 @@ public record StagesSection(
     return count > 1;
   }
 
-  /** A user's class is not loaded to find out. */
+  /**
+   * The inner optimizer that a built-in schedule asks for. A user's class is not loaded to find
+   * that out.
+   */
   public static Optional<String> optimizer(int count, String schedule) {
     return count > 1
         ? SCHEDULE.methods().find(schedule).flatMap(ScheduleProvider::optimizer)

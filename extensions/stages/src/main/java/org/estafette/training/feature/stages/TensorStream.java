@@ -38,7 +38,7 @@ final class TensorStream extends InputStream {
     return count;
   }
 
-  /** All of it, because the system maps some pages around those that are read. */
+  /** Releases the whole tensor, because the system maps some pages around those that are read. */
   private void release() {
     kept = 0;
     if (tensor.isMapped()) {

@@ -22,11 +22,14 @@ final class CellValues {
           "", "na", "n/a", "n.a.", "nan", "null", "<na>", "\\n", "?", "#n/a", "#nv", "#div/0!",
           "#value!", "#num!", "#ref!", "#name?", "#null!");
 
-  /** Among categories, these may be one: a smoker of "none", or a test that was "-". */
+  /**
+   * These words mean no number. Among categories they may be a category: a smoker of "none", or a
+   * test that was "-".
+   */
   private static final Set<String> NO_NUMBER =
       Set.of("-", "--", "–", "—", ".", "none", "nil", "missing", "unknown");
 
-  /** pandas writes whole numbers so, once a column has an empty cell. */
+  /** Matches a whole number as pandas writes it once its column has an empty cell, such as 3.0. */
   private static final Pattern WHOLE = Pattern.compile("(-?\\d+)[.,]00?");
 
   private static final Pattern FRACTION = Pattern.compile("-?\\d+,\\d\\d?");
@@ -100,7 +103,10 @@ final class CellValues {
     return numbers;
   }
 
-  /** The column's own numbers decide, then the option, the file's format, and its other numbers. */
+  /**
+   * The decimal mark of a column. Its own numbers decide first, then the option, the file's format,
+   * and the other columns' numbers.
+   */
   private DecimalMark mark(int column) throws UnreadableDataException {
     Map<DecimalMark, Row> own = evidence(column);
     Row point = own.get(DecimalMark.POINT);

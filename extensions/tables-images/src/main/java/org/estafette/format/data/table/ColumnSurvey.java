@@ -26,7 +26,7 @@ import org.estafette.notice.Notice;
 
 /** Finds out which columns of a table hold numbers, which categories, and which nothing of use. */
 final class ColumnSurvey {
-  /** The reason for a column that another site may well fill. */
+  /** The reason for leaving out a column without values, which another site may well fill. */
   static final String EMPTY = "empty";
 
   private static final int MAX_CATEGORIES = 100;
@@ -34,7 +34,7 @@ final class ColumnSurvey {
   /** The limit on categories for the label, and for a column that is declared categorical. */
   private static final int MAX_DECLARED = 1000;
 
-  /** So many different values do not prove anything about a column. */
+  /** Up to this many different values prove nothing about a column. */
   private static final int FEW = 10;
 
   private static final Pattern ID = Pattern.compile("(?i:(.*[ _.-])?id|id[ _.-].*)|.*[a-z]I[dD]");
@@ -105,7 +105,9 @@ final class ColumnSurvey {
     return List.copyOf(classes);
   }
 
-  /** Such a row is more often a total or a typing error than a class. */
+  /**
+   * Warns of classes with a single row, which is more often a total or a typing error than a class.
+   */
   private void cautionIfSingle(int label, List<String> classes, Consumer<Notice> notices) {
     Map<String, Integer> rows = new HashMap<>();
     table
@@ -230,7 +232,10 @@ final class ColumnSurvey {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** They stay apart, since the genotypes Aa and aa are not the same. */
+  /**
+   * Warns of categories that differ only in spelling. They stay apart, since the genotypes Aa and
+   * aa are not the same.
+   */
   private void cautionIfAlike(int column, List<String> categories, Consumer<Notice> notices) {
     Map<String, String> seen = new HashMap<>();
     for (String category : categories) {

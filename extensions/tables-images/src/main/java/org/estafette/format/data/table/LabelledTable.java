@@ -21,7 +21,10 @@ import org.estafette.notice.Notice;
 
 /** The rows of a file that have a label. */
 final class LabelledTable {
-  /** Not the run's seed: a resumed run may change that, and must hold out the same rows. */
+  /**
+   * The split does not depend on the run's seed, since a resumed run may change the seed and must
+   * hold out the same rows.
+   */
   private static final long SPLIT_KEY = CounterRandom.key("validation rows of a table");
 
   private final CellValues values;

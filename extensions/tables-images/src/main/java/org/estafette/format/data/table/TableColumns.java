@@ -38,7 +38,7 @@ public record TableColumns(
   /** Its name in a checkpoint. */
   public static final String FILE = "table.json";
 
-  /** It travels in the run's configuration, which must fit a message. */
+  /** The description travels in the run's configuration, which must fit into a message. */
   public static final int MAX_BYTES = 1 << 16;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -154,13 +154,15 @@ public record TableColumns(
   public TableColumns with(TableColumns site) {
     if (!TableCells.key(label).equals(TableCells.key(site.label))) {
       throw new IllegalArgumentException(
-          "its label is %s (expected %s, as in the run)".formatted(quoted(site.label), quoted(label)));
+          "its label is %s (expected %s, as in the run)"
+              .formatted(quoted(site.label), quoted(label)));
     }
     if (classes.size() > 1
         && site.classes.size() > 1
         && site.classes.stream().noneMatch(classes::contains)) {
       throw new IllegalArgumentException(
-          "its classes are %s (expected some of %s): spell the labels alike at all sites".formatted(listed(site.classes), listed(classes)));
+          "its classes are %s (expected some of %s): spell the labels alike at all sites"
+              .formatted(listed(site.classes), listed(classes)));
     }
     List<String> unused = union(leftOut, site.leftOut);
     List<String> names = names();
@@ -224,7 +226,8 @@ public record TableColumns(
       int column = TableCells.find(names(), name.strip());
       if (column < 0) {
         throw new IllegalArgumentException(
-            "the modality %s names %s (expected one of %s)".formatted(quoted(group), quoted(name), listed(names())));
+            "the modality %s names %s (expected one of %s)"
+                .formatted(quoted(group), quoted(name), listed(names())));
       }
       members.add(column);
     }

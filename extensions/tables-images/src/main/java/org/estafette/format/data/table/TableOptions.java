@@ -78,7 +78,7 @@ record TableOptions(OptionValues values) {
     return values.get(SCHEMA);
   }
 
-  /** Of a file without a byte-order mark. */
+  /** The encoding of a file without a byte-order mark. */
   Charset encoding() {
     return TextDecoder.charset(values.get(TextRequest.ENCODING));
   }

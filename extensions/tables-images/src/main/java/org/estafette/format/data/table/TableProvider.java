@@ -108,7 +108,8 @@ public final class TableProvider implements RowProvider, FileProvider {
     if (training.rows() < request.shards()) {
       throw new UnreadableDataException(
           request.text("path"),
-          "it has %s to train on (expected at least %s, one for each shard)".formatted(count(training.rows(), "row"), request.shards()));
+          "it has %s to train on (expected at least %s, one for each shard)"
+              .formatted(count(training.rows(), "row"), request.shards()));
     }
     RowTable validation =
         other == null
@@ -282,7 +283,8 @@ public final class TableProvider implements RowProvider, FileProvider {
       for (String name : named) {
         if (TableCells.find(names.stream().distinct().toList(), name) < 0) {
           throw new IllegalArgumentException(
-              "there is no column %s for --ignore or --categorical (expected one of %s)".formatted(quoted(name), listed(names)));
+              "there is no column %s for --ignore or --categorical (expected one of %s)"
+                  .formatted(quoted(name), listed(names)));
         }
       }
     }

@@ -17,7 +17,7 @@ final class RowPass {
 
   private int steps;
 
-  /** Before the first step, and after each. */
+  /** The state before the first step, and after each step. */
   private final float[][] states;
 
   private final float[] logits;
@@ -112,7 +112,7 @@ final class RowPass {
     return decode(steps, label, parameters);
   }
 
-  /** Of each class; valid until the next call. */
+  /** The probability of each class; valid until the next call. */
   float[] probabilities() {
     return logits;
   }
