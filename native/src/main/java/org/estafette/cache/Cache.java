@@ -140,7 +140,6 @@ public final class Cache {
     return folder.resolve(Inventory.BASES);
   }
 
-  /** Where the environments of the PyTorch engine lie. */
   public Path engines() {
     return folder.resolve(Inventory.ENGINES);
   }

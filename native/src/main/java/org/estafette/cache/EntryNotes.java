@@ -109,7 +109,7 @@ record EntryNotes(Path folder) {
         || (CacheFiles.name(above).equals(FOLDER) && CacheFiles.isLink(above));
   }
 
-  /** In milliseconds since 1970; 0 if that is unknown. */
+  /** The time of the last use, in milliseconds since 1970; 0 if that is unknown. */
   long lastUsed() {
     try {
       return Files.getLastModifiedTime(size()).toMillis();

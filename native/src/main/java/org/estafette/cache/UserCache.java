@@ -27,7 +27,7 @@ public final class UserCache {
 
   private UserCache() {}
 
-  /** With the bound of this process, or else of the last run. */
+  /** The cache with the bound of this process, or else with that of the last run. */
   public static Cache get() {
     return new Cache(folder(), bound, Cache.Disk.REAL, dry);
   }
@@ -108,7 +108,7 @@ public final class UserCache {
     return HexFormat.of().formatHex(Sha256.of(text), 0, 16);
   }
 
-  /** Why it cannot be used, without a path. */
+  /** Why the cache cannot be used, without a path. */
   public static String reason(IOException e) {
     return switch (e) {
       case AccessDeniedException _ -> "permission denied";

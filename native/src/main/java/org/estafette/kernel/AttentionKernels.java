@@ -12,7 +12,6 @@ public interface AttentionKernels {
   /** Queries per block: the columns of the scores. */
   int BLOCK = 32;
 
-  /** The fastest implementation available in this JVM; see {@link RowKernels#best}. */
   static AttentionKernels best() {
     return LayerKernelsProvider.BEST_ATTENTION;
   }

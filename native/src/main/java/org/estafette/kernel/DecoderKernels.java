@@ -8,7 +8,6 @@ package org.estafette.kernel;
  * neither check their arguments nor allocate memory.
  */
 public interface DecoderKernels {
-  /** The fastest implementation available in this JVM; see {@link RowKernels#best}. */
   static DecoderKernels best() {
     return LayerKernelsProvider.BEST_DECODER;
   }

@@ -15,7 +15,6 @@ final class GemmOpenBlas {
 
   private GemmOpenBlas() {}
 
-  /** Extracts the library from the class path and loads it. */
   static Gemm open() throws GemmUnavailableException {
     List<String> resources =
         NativeLibraries.resources(Platform.current(), Libraries.Bundled.OPEN_BLAS, "OpenBLAS");

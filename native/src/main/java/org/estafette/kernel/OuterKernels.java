@@ -54,7 +54,6 @@ public interface OuterKernels {
   /** Σ a·b in float64. */
   double dot(long a, long b, long length);
 
-  /** Whether no element is NaN or infinite. */
   boolean isFinite(long x, long length);
 
   /** g ← g + λ·g⊙g⊙(now − atPull). */

@@ -221,7 +221,6 @@ public final class Blocks {
     Reference.reachabilityFence(List.of(into, x, a, b));
   }
 
-  /** Whether no element of these blocks is NaN or infinite. */
   public boolean isFinite(Float32Vector vector) {
     long x = address(vector);
     double spoiled = each((_, _, at, n, _) -> OuterKernels.best().isFinite(x + at, n) ? 0 : 1);

@@ -109,7 +109,7 @@ public final class CoverageBytes {
     return coverage.to(range) - coverage.from(range);
   }
 
-  /** Seven bits per byte, the lowest first. */
+  /** Writes seven bits per byte, the lowest first. */
   private static void number(ByteArrayOutputStream out, long value) {
     long rest = value;
     for (; rest >= 0x80; rest >>= 7) {

@@ -12,6 +12,5 @@ public interface ReadableVector {
   /** The sum of the squares, accumulated in float64. */
   double squaredNorm();
 
-  /** Whether no element is NaN or infinite. */
   boolean isFinite();
 }

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 
 /** What the system says about the main memory of the machine and of its processes, in bytes. */
 public interface MainMemory {
-  /** All of the machine's, or the limit of the container; empty if unknown. */
+  /** All of the machine's memory, or the limit of the container; empty if unknown. */
   default OptionalLong total() {
     // The JVM knows the container's limit, wherever in the hierarchy it is set.
     return ManagementFactory.getOperatingSystemMXBean()

@@ -388,7 +388,6 @@ public final class ChatReader {
     return templated ? tokenizer.trained(encoder.endOfTurn()) : tokenizer.untemplated(preformatted);
   }
 
-  /** Lines about the records so far. */
   public List<Notice> notices() {
     List<Notice> lines = new ArrayList<>();
     String read =

@@ -44,7 +44,6 @@ public final class FieldSearch {
             + "); correct the name, or leave it out");
   }
 
-  /** Whether each field that the user has named is in some record. */
   public boolean hasAllFields() {
     return unseen.isEmpty();
   }

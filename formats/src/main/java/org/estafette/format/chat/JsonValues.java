@@ -79,7 +79,9 @@ public final class JsonValues {
     return Readers.MAPPER.valueToTree(value).toString();
   }
 
-  /** With spaces, as Python's {@code json.dumps} writes it and models have seen it. */
+  /**
+   * Writes JSON with spaces, as Python's {@code json.dumps} writes it and as models have seen it.
+   */
   static String dumped(@Nullable Object value) {
     return switch (value) {
       case null -> "null";

@@ -98,7 +98,6 @@ public final class DataFiles {
     return TextRequest.SHARE.read(validation) != null;
   }
 
-  /** Whether a value of {@code data.stream} has a run read its text in blocks. */
   public static boolean isStreamed(String stream) {
     return TextRequest.isStreamed(stream);
   }

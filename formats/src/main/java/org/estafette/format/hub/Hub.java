@@ -44,7 +44,6 @@ public final class Hub {
   private final ProgressPrinter progress;
   private final boolean hasStandIn;
 
-  /** Fetches the files that some purpose needs. */
   @FunctionalInterface
   public interface Selection {
     /**

@@ -27,7 +27,6 @@ public final class Snapshot {
   private @Nullable Set<String> listed;
   private boolean guessed;
 
-  /** Where files come from that are not in the cache. */
   interface Source {
     /** The commit's files; null if only the cache is used. */
     @Nullable Set<String> files() throws IOException;

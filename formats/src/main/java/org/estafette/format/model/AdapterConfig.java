@@ -203,7 +203,7 @@ public final class AdapterConfig {
     return adapters.stream().map(l -> ModuleNames.of(names.apply(l.matrix()))).toList();
   }
 
-  /** The same, with no other targets than these. */
+  /** This configuration with no other targets than these. */
   AdapterConfig only(List<LowRank> adapters, UnaryOperator<String> names) {
     ObjectNode narrowed = json.deepCopy().remove(FILTERS);
     modules(adapters, names).forEach(narrowed.putArray(TARGETS)::add);

@@ -23,7 +23,7 @@ import org.estafette.format.safetensors.WeightFiles;
  * @param sha256 the digest of each file by its name, as {@code sha256sum} prints it
  */
 public record FileDigests(Map<String, String> sha256) {
-  /** Nothing is known, so any files pass. */
+  /** No digests are known, so any files pass. */
   public static final FileDigests NONE = new FileDigests(Map.of());
 
   /** The file in which an adapter keeps the digests of its base model. */

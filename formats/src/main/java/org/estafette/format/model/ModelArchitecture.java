@@ -292,7 +292,6 @@ public final class ModelArchitecture {
     return listed == null ? Rounding.of(layout) : listed::rounding;
   }
 
-  /** Whether the token table is also the output matrix. */
   boolean isTied() {
     if (listed != null) {
       return listed.head().isEmpty();

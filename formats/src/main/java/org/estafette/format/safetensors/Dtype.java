@@ -11,9 +11,7 @@ public enum Dtype {
   F32(4),
   I32(4),
   U32(4),
-  /** float16, IEEE 754's half precision. */
   F16(2),
-  /** bfloat16: the upper 16 bits of a float32. */
   BF16(2),
   I16(2),
   U16(2),

@@ -21,7 +21,6 @@ import java.util.Objects;
  * allocation per call.
  */
 final class Binding {
-  /** Maximum length of a library's error message. */
   private static final int MAX_TEXT = 4096;
 
   private final SymbolLookup symbols;

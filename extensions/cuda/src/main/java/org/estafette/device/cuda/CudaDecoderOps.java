@@ -28,7 +28,6 @@ final class CudaDecoderOps implements DecoderOps {
     return stem + (mixed ? "_b" : "_f");
   }
 
-  /** An operand's address as expected by {@link GpuContext#wide}. */
   private long aligned(long address) {
     return GpuContext.wideAddress(mixed, address);
   }

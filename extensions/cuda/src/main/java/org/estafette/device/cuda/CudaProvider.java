@@ -111,7 +111,6 @@ public final class CudaProvider implements DeviceProvider {
         });
   }
 
-  /** The result of the search, initialised on first use. */
   private static final class Detected {
     static final Detected INSTANCE = new Detected();
 

@@ -55,7 +55,7 @@ final class HangWatch {
     return unused >= limit || still >= BUSY_FACTOR * limit;
   }
 
-  /** Ticks since the stage last got on. */
+  /** Ticks since the stage last made progress. */
   long still() {
     return still;
   }

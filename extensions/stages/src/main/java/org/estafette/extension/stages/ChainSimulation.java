@@ -119,7 +119,6 @@ final class ChainSimulation implements DividedWorkers.Worker, AutoCloseable {
         / PASSES;
   }
 
-  /** A log-normal factor with the mean 1. */
   private double jitter(long key, Operation operation) {
     double jitter = config.simulation().jitter();
     if (jitter == 0) {

@@ -167,7 +167,7 @@ public final class ConvNet implements Classifier, InputGradients {
     device.addBias(at.logits, p.bias, n, classes);
   }
 
-  /** Starts from the gradient of the logits, which has overwritten them. */
+  /** Starts from the gradient of the logits, which is stored in place of the logits. */
   private void backwardThroughHead(int n, Tensors p, @Nullable Tensors g, ConvNetActivations at) {
     int last = config.blocks() - 1;
     int width = config.channels().getLast();

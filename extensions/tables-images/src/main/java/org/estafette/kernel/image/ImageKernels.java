@@ -11,7 +11,6 @@ import org.estafette.kernel.RowKernels;
  * neither check their arguments nor allocate memory.
  */
 public interface ImageKernels {
-  /** The fastest implementation available in this JVM; see {@link RowKernels#best}. */
   static ImageKernels best() {
     return RowKernels.best().equals(RowKernels.scalar()) ? scalar() : new ImageKernelsVector();
   }

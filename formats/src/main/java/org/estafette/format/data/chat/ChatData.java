@@ -515,7 +515,6 @@ public final class ChatData implements AutoCloseable {
     return sample().stream().allMatch(reader::isReadable);
   }
 
-  /** The message for fields that the user has named, and that no record has. */
   public Optional<String> unknownFields() throws UnreadableDataException {
     FieldSearch search = new FieldSearch(names);
     for (TextSources.Part part : parts) {

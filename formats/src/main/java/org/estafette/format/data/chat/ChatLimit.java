@@ -14,7 +14,6 @@ sealed interface ChatLimit {
 
   boolean isReached();
 
-  /** A line for the user, if records were left out. */
   Optional<String> line();
 
   /** Records that are spread evenly over all files, which it reads for their sizes. */

@@ -123,7 +123,6 @@ public final class TextRequest {
     return List.of(joined.split(BETWEEN_PATHS, -1));
   }
 
-  /** Whether a value of {@code data.stream} has a run read its text in blocks. */
   public static boolean isStreamed(String stream) {
     return stream.equals("on") || stream.equals("counted");
   }

@@ -23,7 +23,6 @@ public record FileOptions(
     boolean byNames,
     CsvForm.Rules csv,
     boolean skipsRuns) {
-  /** The same options, which also leave out these files and folders. */
   public FileOptions without(List<Path> paths) {
     Set<Path> more = new HashSet<>(excluded);
     paths.forEach(path -> more.add(path.toAbsolutePath().normalize()));

@@ -172,7 +172,6 @@ public final class FolderLayout {
     return DESCRIPTION.matcher(name.toLowerCase(Locale.ROOT)).matches();
   }
 
-  /** Whether the name of a file says that it holds plain text. */
   public static boolean isText(String path) {
     return TEXTS.contains(DataFile.extension(path));
   }

@@ -27,7 +27,7 @@ final class ParquetOutline {
   private static final int MAP = 11;
   private static final int STRUCT = 12;
 
-  /** In place of the size of a list, this says that the size follows. */
+  /** This value in place of a list's size says that the size follows. */
   private static final int MANY = 15;
 
   /** The footer up to the list of row groups, with the schema. */

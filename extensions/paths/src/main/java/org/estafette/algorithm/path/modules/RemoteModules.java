@@ -141,7 +141,7 @@ public final class RemoteModules implements ModuleStore {
     await(() -> own.stream().allMatch(Request::done));
   }
 
-  /** Never fails, though reading it may. */
+  /** Taking a snapshot never fails, though reading it may. */
   @Override
   public synchronized Snapshot snapshot(List<String> vectors) {
     long number = ++lastNumber;

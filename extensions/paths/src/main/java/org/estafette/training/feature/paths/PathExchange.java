@@ -60,7 +60,6 @@ public final class PathExchange extends CentralExchange {
     return PathsSection.of(config).servers();
   }
 
-  /** How long a lost module server is awaited. */
   public Duration patience() {
     return PathsSection.of(config).patience();
   }

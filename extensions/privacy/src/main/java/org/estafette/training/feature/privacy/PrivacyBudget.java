@@ -113,7 +113,6 @@ public final class PrivacyBudget implements Protection.Account {
         more, PrivacySection.of(config).epsilon(), PrivacySection.of(config).delta());
   }
 
-  /** Whether the budget does not cover another round. */
   public boolean exhausted() {
     return !affords(plan().cost(1));
   }

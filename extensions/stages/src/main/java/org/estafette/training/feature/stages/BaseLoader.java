@@ -26,7 +26,7 @@ final class BaseLoader implements StageBase.Loader {
   private final StageSource source;
   private final Consumer<Notice> notices;
 
-  /** Null if this machine has no copy of the run's model. */
+  /** This machine's copy of the run's model; null if it has none. */
   private final @Nullable BaseWeights copy;
 
   private @Nullable StoredWeights mapped;

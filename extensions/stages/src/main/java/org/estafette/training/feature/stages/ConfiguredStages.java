@@ -65,7 +65,6 @@ public final class ConfiguredStages {
     this.costs = new StageCosts(plan, dataset, model, devices.of(0), this::microBatches);
   }
 
-  /** The stages of a run's parts, whose plan must allow chains. */
   public static ConfiguredStages of(RunParts parts) {
     return find(parts).orElseThrow();
   }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The frozen weights that a stage host holds: those of its latest range, and no others. */
 final class StageBase implements AutoCloseable {
-  /** Gives some tensors of the frozen model. */
   @FunctionalInterface
   interface Loader {
     StoredWeights load(Layout tensors) throws IOException;

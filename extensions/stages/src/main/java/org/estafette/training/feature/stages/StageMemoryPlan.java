@@ -215,7 +215,6 @@ final class StageMemoryPlan {
     return new MemoryEstimate(all, need, room, config.device().memory() > 0);
   }
 
-  /** Why the run does not fit, and what to do. */
   String refusal() {
     String who =
         switch (hosts) {
