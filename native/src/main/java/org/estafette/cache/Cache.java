@@ -83,12 +83,15 @@ public final class Cache {
   public record Listed(
       CacheEntry entry, String about, long bytes, Instant lastUsed, boolean inUse) {}
 
-  /** Its thread starts only in processes that map an entry. */
+  /** A holder class, so that the cleaner's thread starts only in processes that map an entry. */
   private static final class Mappings {
     static final Cleaner CLEANER = Cleaner.create();
   }
 
-  /** Others usually hold the lock for much less. */
+  /**
+   * How long to wait silently for the cache's lock; other processes usually hold it much more
+   * briefly.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   /** Tokens leave a quarter of their room to the files of runs, and at most this. */
@@ -122,7 +125,7 @@ public final class Cache {
     this.census = Census.of(folder);
   }
 
-  /** It need not exist yet. */
+  /** The cache's folder, which need not exist yet. */
   public Path folder() {
     return folder;
   }
@@ -137,7 +140,6 @@ public final class Cache {
     return folder.resolve(Inventory.BASES);
   }
 
-  /** Where the environments of the PyTorch engine lie. */
   public Path engines() {
     return folder.resolve(Inventory.ENGINES);
   }
@@ -153,7 +155,7 @@ public final class Cache {
     }
   }
 
-  /** In bytes; empty if neither this process nor an earlier one has had a run to say it. */
+  /** The bound in bytes; empty if no run has set one, in this process or in an earlier one. */
   public OptionalLong bound() {
     return bound.isPresent() ? bound : CacheFiles.readNumber(boundNote());
   }
@@ -200,8 +202,8 @@ public final class Cache {
   }
 
   /**
-   * Keeps an entry from being removed while this process runs. It soon does without the lock, so
-   * that a process which was stopped with it does not hold up every start.
+   * Keeps an entry from being removed while this process runs. After a short wait it goes on
+   * without the lock, so that a suspended process that holds the lock does not block every start.
    */
   void keep(CacheEntry entry) throws IOException {
     try (Flock _ = CacheLock.tryFor(lockFile(), PATIENCE)) {
@@ -291,7 +293,7 @@ public final class Cache {
     }
   }
 
-  /** Makes up for what was left undone while the entries were measured. */
+  /** Repeats the trimming that was skipped while the entries were being measured. */
   private void trimQuietly() {
     try {
       if (Files.isDirectory(folder)) {
@@ -381,7 +383,7 @@ public final class Cache {
         : entry;
   }
 
-  /** Null if nothing is going to be written. */
+  /** The entries to remove for these claims; null if nothing is going to be written. */
   private @Nullable Eviction toRemove(List<Claim> claims) throws IOException {
     Map<CacheEntry, Long> wanted = new LinkedHashMap<>();
     for (Claim claim : claims) {

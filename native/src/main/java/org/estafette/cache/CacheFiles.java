@@ -32,25 +32,26 @@ public final class CacheFiles {
   /** Stands between the name of an entry and a random number while the entry is written. */
   static final String PART = ".part-";
 
-  /** Begins that number, since the locks of a shared folder may hold only on one host. */
+  /**
+   * The random number begins with this mark of the host, since the locks of a shared folder may
+   * hold only on one host.
+   */
   private static final String HOST =
       UserCache.key(Platform.current().machine().name().stream().toList()) + "-";
 
   private static final Pattern WITH_HOST = Pattern.compile(".*\\.part-\\p{XDigit}{32}-.*");
 
-  /** No entry takes longer to write. */
+  /** A part of this age is abandoned, because no entry takes so long to write. */
   private static final Duration ABANDONED = Duration.ofDays(1);
 
   /** A folder with fewer names is quick to list. */
   private static final int SMALL_FOLDER = 64;
 
-  /** Writes a file or fills a folder. */
   @FunctionalInterface
   public interface Writer {
     void write(Path part) throws IOException;
   }
 
-  /** Says whether an entry is there and complete. */
   @FunctionalInterface
   public interface Check {
     boolean isComplete(Path entry) throws IOException;
@@ -183,12 +184,12 @@ public final class CacheFiles {
     }
   }
 
-  /** Nothing for a link, or for what is no readable folder. */
+  /** A folder's children, sorted; empty for a link or for an unreadable folder. */
   static List<Path> children(Path folder) {
     return isFolder(folder) ? unsorted(folder).stream().sorted().toList() : List.of();
   }
 
-  /** The same in any order, and it follows a link. */
+  /** As {@link #children}, but unsorted, and a link is followed. */
   static List<Path> unsorted(Path folder) {
     return first(Long.MAX_VALUE, folder);
   }

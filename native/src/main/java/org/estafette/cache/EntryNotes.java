@@ -18,7 +18,7 @@ import org.estafette.platform.Platform;
  * users}, which the system frees however the process ends.
  */
 record EntryNotes(Path folder) {
-  /** Has the notes of the entries beside it. */
+  /** The folder that holds the notes of the entries beside it. */
   static final String FOLDER = ".notes";
 
   /** The uses by this process that have not ended. */
@@ -109,7 +109,7 @@ record EntryNotes(Path folder) {
         || (CacheFiles.name(above).equals(FOLDER) && CacheFiles.isLink(above));
   }
 
-  /** In milliseconds since 1970; 0 if that is unknown. */
+  /** The time of the last use, in milliseconds since 1970; 0 if that is unknown. */
   long lastUsed() {
     try {
       return Files.getLastModifiedTime(size()).toMillis();
@@ -123,7 +123,7 @@ record EntryNotes(Path folder) {
     return CacheFiles.readNumber(size()).orElse(0);
   }
 
-  /** Empty if that is unknown. */
+  /** What the entry is about; empty if that is unknown. */
   String about() {
     return CacheFiles.read(folder.resolve("about"));
   }

@@ -27,7 +27,7 @@ public final class UserCache {
 
   private UserCache() {}
 
-  /** With the bound of this process, or else of the last run. */
+  /** The cache with the bound of this process, or else with that of the last run. */
   public static Cache get() {
     return new Cache(folder(), bound, Cache.Disk.REAL, dry);
   }
@@ -81,7 +81,7 @@ public final class UserCache {
     }
   }
 
-  /** It need not exist yet. */
+  /** The cache's folder, which need not exist yet. */
   public static Path folder() {
     if (!variable(VARIABLE).isEmpty()) {
       return Path.of(variable(VARIABLE)).toAbsolutePath();
@@ -103,13 +103,12 @@ public final class UserCache {
     return value == null ? "" : value.strip();
   }
 
-  /** A file name that stands for these lines. */
   public static String key(List<String> lines) {
     byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
     return HexFormat.of().formatHex(Sha256.of(text), 0, 16);
   }
 
-  /** Why it cannot be used, without a path. */
+  /** Why the cache cannot be used, without a path. */
   public static String reason(IOException e) {
     return switch (e) {
       case AccessDeniedException _ -> "permission denied";

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * matrices are transposed. For one calling thread.
  */
 final class BatchProduct implements ComputeThreads.Work {
-  /** With more rows, transposing them costs what it saves. */
+  /** With more rows than this, transposing A costs as much as it saves. */
   private static final int MAX_ROWS = 96;
 
   /** The library is as quick with a matrix of up to so many weights. */
@@ -38,7 +38,6 @@ final class BatchProduct implements ComputeThreads.Work {
   private long c;
   private int ldc;
 
-  /** Whether it is the faster way. */
   static boolean suits(TileGemm gemm, int m, int n, int k) {
     return !gemm.rounds() && m <= MAX_ROWS && Math.min(n, k) >= 4 * m && (long) n * k > SMALL;
   }

@@ -15,7 +15,6 @@ final class GemmOpenBlas {
 
   private GemmOpenBlas() {}
 
-  /** Extracts the library from the class path and loads it. */
   static Gemm open() throws GemmUnavailableException {
     List<String> resources =
         NativeLibraries.resources(Platform.current(), Libraries.Bundled.OPEN_BLAS, "OpenBLAS");
@@ -39,11 +38,8 @@ final class GemmOpenBlas {
         | ExceptionInInitializerError
         | NoClassDefFoundError e) {
       throw new GemmUnavailableException(
-          "OpenBLAS in "
-              + file.getParent()
-              + " cannot be loaded ("
-              + GemmUnavailableException.rootMessage(e)
-              + ").",
+          "OpenBLAS in %s cannot be loaded (%s)."
+              .formatted(file.getParent(), GemmUnavailableException.rootMessage(e)),
           e);
     }
   }

@@ -14,7 +14,6 @@ import org.estafette.platform.Platform;
  * there; their speeds have not been compared.
  */
 public final class GemmProviders {
-  /** System property with the name of the provider to use. */
   public static final String PROPERTY = "estafette.gemm";
 
   private GemmProviders() {}
@@ -65,12 +64,8 @@ public final class GemmProviders {
     }
     String used =
         all.stream().filter(GemmProvider::available).findFirst().map(GemmProvider::name).orElse("");
-    return "matrix products are slower with "
-        + used
-        + " than with "
-        + preferred.name()
-        + ": "
-        + preferred.reason();
+    return "matrix products are slower with %s than with %s: %s"
+        .formatted(used, preferred.name(), preferred.reason());
   }
 
   /** The library that this platform prefers, whether or not it is available. */

@@ -18,17 +18,14 @@ public interface OuterKernels {
   /** Number of partial sums in a reduction. */
   int LANES = 32;
 
-  /** The fastest implementation available in this JVM. */
   static OuterKernels best() {
     return OuterKernelsProvider.BEST;
   }
 
-  /** The scalar reference implementation. */
   static OuterKernels scalar() {
     return OuterKernelsProvider.SCALAR;
   }
 
-  /** Name, for logs and benchmarks. */
   String name();
 
   /** x ← value. */
@@ -57,7 +54,6 @@ public interface OuterKernels {
   /** Σ a·b in float64. */
   double dot(long a, long b, long length);
 
-  /** Whether no element is NaN or infinite. */
   boolean isFinite(long x, long length);
 
   /** g ← g + λ·g⊙g⊙(now − atPull). */

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 // No finally block is needed around the fences: if a kernel throws, nothing uses the memory
 // afterwards.
-@SuppressWarnings("ReachabilityFenceUsage")
 public final class Blocks {
   /** Elements of a block. The last one of a tensor may have fewer. */
   public static final int SIZE = BinQuantizer.BLOCK;
@@ -180,7 +179,7 @@ public final class Blocks {
     return Map.of("block", SIZE, "every", fragments, "tensors", tensors);
   }
 
-  /** The elements of the vector that it is of. */
+  /** The length of the whole vector. */
   public long length() {
     return length;
   }
@@ -222,7 +221,6 @@ public final class Blocks {
     Reference.reachabilityFence(List.of(into, x, a, b));
   }
 
-  /** Whether no element of these blocks is NaN or infinite. */
   public boolean isFinite(Float32Vector vector) {
     long x = address(vector);
     double spoiled = each((_, _, at, n, _) -> OuterKernels.best().isFinite(x + at, n) ? 0 : 1);

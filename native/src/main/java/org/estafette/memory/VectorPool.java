@@ -93,11 +93,8 @@ public final class VectorPool {
     Lease lease = tryLease();
     if (lease == null) {
       throw new IllegalStateException(
-          "pool "
-              + name
-              + ": all "
-              + capacity
-              + " vectors are leased (close leases sooner, or raise the capacity)");
+          "pool %s: all %s vectors are leased (close leases sooner, or raise the capacity)"
+              .formatted(name, capacity));
     }
     return lease;
   }
@@ -185,7 +182,6 @@ public final class VectorPool {
     }
   }
 
-  /** Elements of each vector. */
   public long length() {
     return length;
   }

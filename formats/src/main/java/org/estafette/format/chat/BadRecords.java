@@ -17,14 +17,12 @@ final class BadRecords {
 
   private static final int MAX_LISTED_IF_SKIPPED = 5;
 
-  /** So many places are named for a field that is empty. */
+  /** The most places that a message names for an empty field. */
   private static final int MAX_PLACES = 5;
 
-  /** What is wrong with some records of a file. */
   private sealed interface Fault {
     String file();
 
-    /** A sentence about the records that have this fault. */
     String in(Places places);
   }
 

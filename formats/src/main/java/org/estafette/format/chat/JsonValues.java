@@ -32,7 +32,6 @@ public final class JsonValues {
 
   private JsonValues() {}
 
-  /** Reads the value that begins at a parser's current token. */
   public static @Nullable Object read(JsonParser json) throws IOException {
     return json.currentToken() == JsonToken.VALUE_STRING
         ? json.getText()
@@ -80,7 +79,9 @@ public final class JsonValues {
     return Readers.MAPPER.valueToTree(value).toString();
   }
 
-  /** With spaces, as Python's {@code json.dumps} writes it and models have seen it. */
+  /**
+   * Writes JSON with spaces, as Python's {@code json.dumps} writes it and as models have seen it.
+   */
   static String dumped(@Nullable Object value) {
     return switch (value) {
       case null -> "null";
@@ -94,7 +95,6 @@ public final class JsonValues {
     };
   }
 
-  /** A value in a message to the user. */
   static String described(@Nullable Object value) {
     return switch (value) {
       case null -> "missing";

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class Marks {
   private static final List<String> BASIC_NAMES = List.of("weight", "train");
 
-  /** With those of Axolotl, ms-swift, slime and some data sets in ShareGPT's shape. */
+  /**
+   * The names of the mark, including those of Axolotl, ms-swift, slime and some data sets in
+   * ShareGPT's shape.
+   */
   static final List<String> NAMES =
       List.of(
           "weight",
@@ -26,7 +29,7 @@ final class Marks {
           "loss_mask",
           "step_loss_mask");
 
-  /** Torchtune's, which says the opposite. */
+  /** Torchtune's mark, which is true for a message that is not learned. */
   static final String MASKED = "masked";
 
   private Marks() {}
@@ -77,7 +80,6 @@ final class Marks {
     }
   }
 
-  /** Whether a typed part is learned. */
   static boolean isLearned(Map<?, ?> part) {
     Map<String, Object> fields = new HashMap<>();
     part.forEach((key, value) -> fields.put(String.valueOf(key), value));

@@ -48,7 +48,6 @@ public final class SampleFile {
 
   private SampleFile() {}
 
-  /** Whether the data of a request is such a file. */
   public static boolean isNamedBy(DatasetRequest request) {
     String path = request.text("path", "").replace('\\', '/');
     return path.endsWith("/" + NAME) && TextRequest.paths(path).size() == 1;
@@ -81,7 +80,6 @@ public final class SampleFile {
     }
   }
 
-  /** Opens the file that a request {@linkplain #isNamedBy names}. */
   static Dataset read(DatasetRequest request) throws IOException {
     return read(
         request,
@@ -95,7 +93,10 @@ public final class SampleFile {
             });
   }
 
-  /** Opens such a file of {@link StoredRows}, from its rows for training and for validation. */
+  /**
+   * Opens a sample file of {@link StoredRows}; {@code open} gets the rows for training and for
+   * validation.
+   */
   public static Dataset readRows(
       DatasetRequest request, int width, int classes, BiFunction<RowTable, RowTable, Dataset> open)
       throws IOException {

@@ -34,12 +34,11 @@ final class GgufWriter {
     this.sink = sink;
   }
 
-  /** The values of a tensor. */
   @FunctionalInterface
   interface Rows {
     void read(int row, float[] into) throws IOException;
 
-    /** The same in another order, in which each row is read from the one given for it. */
+    /** These rows in another order; {@code source} gives the row from which each is read. */
     default Rows reordered(IntUnaryOperator source) {
       return (row, into) -> read(source.applyAsInt(row), into);
     }
@@ -55,7 +54,6 @@ final class GgufWriter {
       };
     }
 
-    /** The same with a change to every number. */
     default Rows map(DoubleUnaryOperator change) {
       return (row, into) -> {
         read(row, into);
@@ -209,7 +207,6 @@ final class GgufWriter {
     return Math.floorMod(-position, ALIGNMENT);
   }
 
-  /** The buffer, with room for so many bytes. */
   private ByteBuffer room(int bytes) throws IOException {
     if (buffer.remaining() < bytes) {
       flush();

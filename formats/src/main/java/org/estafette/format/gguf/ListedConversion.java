@@ -31,7 +31,7 @@ final class ListedConversion {
 
   private final ModelArchitecture form;
 
-  /** Those of the text model, named as if it stood alone. */
+  /** The tensors of the text model, named as if it stood alone. */
   private final Map<String, TensorSpec> tensors = new LinkedHashMap<>();
 
   /** The settings of the text model. */
@@ -109,7 +109,6 @@ final class ListedConversion {
     }
   }
 
-  /** Whether a block has a tensor. */
   boolean has(int block, String tensor) {
     return tensors.containsKey("model.layers." + block + "." + tensor);
   }

@@ -117,7 +117,7 @@ final class HubHttp implements AutoCloseable {
     this.client = withToken.client;
   }
 
-  /** The same without the token. Closing one closes both. */
+  /** This client without the token. Closing either client closes both. */
   HubHttp anonymous() {
     return new HubHttp(this);
   }
@@ -140,7 +140,6 @@ final class HubHttp implements AutoCloseable {
     return answer.status() + (reason.isEmpty() ? "" : " \"" + reason + "\"");
   }
 
-  /** The header Range for all bytes from one on. */
   static String rangeFrom(long first) {
     return first > 0 ? "bytes=" + first + "-" : "";
   }

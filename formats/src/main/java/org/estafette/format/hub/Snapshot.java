@@ -18,7 +18,7 @@ public final class Snapshot {
   private static final Pattern FILE =
       Pattern.compile("(additional_chat_templates/)?\\w[\\w.-]{0,199}");
 
-  /** Those of a data set may be in folders. */
+  /** The names of a data set's files, which may be in folders. */
   private static final Pattern NESTED = Pattern.compile("(?!/|.:|(.*/)?\\.)[^\\\\\\p{Cc}]{1,1000}");
 
   private final HubName name;
@@ -27,7 +27,6 @@ public final class Snapshot {
   private @Nullable Set<String> listed;
   private boolean guessed;
 
-  /** Where files come from that are not in the cache. */
   interface Source {
     /** The commit's files; null if only the cache is used. */
     @Nullable Set<String> files() throws IOException;
@@ -163,7 +162,7 @@ public final class Snapshot {
     fetchListed(files);
   }
 
-  /** The same for files that the commit is known to have. */
+  /** Fetches files that the commit is known to have. */
   void fetchListed(Collection<String> files) throws IOException {
     List<String> needed = new ArrayList<>();
     for (String file : files) {
@@ -189,8 +188,6 @@ public final class Snapshot {
 
   /** The commit may have a file, but the cache does not. */
   static final class NotCachedException extends IOException {
-    private static final long serialVersionUID = 1;
-
     NotCachedException(String file) {
       super(file);
     }

@@ -7,9 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The network or the server failed, which says nothing about the model. */
 final class TransferException extends IOException {
-  private static final long serialVersionUID = 1;
-
-  /** How far a request has got. */
   enum Reach {
     /** A proxy refuses the password, or a certificate is not trusted. Waiting does not help. */
     BARRED,
@@ -40,7 +37,6 @@ final class TransferException extends IOException {
     this(message, Reach.SERVER, Duration.ZERO, cause);
   }
 
-  /** Whether the request has got at least so far. */
   boolean reached(Reach least) {
     return reach.compareTo(least) >= 0;
   }

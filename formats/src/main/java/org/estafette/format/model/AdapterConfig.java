@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code adapter_config.json} of Python's peft: which parts of a model are adapted, and how. */
 public final class AdapterConfig {
-  /** The file name. */
   public static final String NAME = "adapter_config.json";
 
   /** The prefix of all adapter tensor names in peft. */
@@ -204,7 +203,7 @@ public final class AdapterConfig {
     return adapters.stream().map(l -> ModuleNames.of(names.apply(l.matrix()))).toList();
   }
 
-  /** The same, with no other targets than these. */
+  /** This configuration with no other targets than these. */
   AdapterConfig only(List<LowRank> adapters, UnaryOperator<String> names) {
     ObjectNode narrowed = json.deepCopy().remove(FILTERS);
     modules(adapters, names).forEach(narrowed.putArray(TARGETS)::add);
@@ -252,7 +251,7 @@ public final class AdapterConfig {
     return layout(model, form, form.moduleNames());
   }
 
-  /** The same with other names of the modules, such as those inside a multimodal model. */
+  /** The layout for other names of the modules, such as those inside a multimodal model. */
   public LoraLayout layout(Layout model, ModelArchitecture form, UnaryOperator<String> names) {
     List<String> ends = List.of(form.table(), form.head());
     return layout(model, form.isTransposed(), names, form::isTable, ends);

@@ -23,7 +23,7 @@ import org.estafette.format.safetensors.WeightFiles;
  * @param sha256 the digest of each file by its name, as {@code sha256sum} prints it
  */
 public record FileDigests(Map<String, String> sha256) {
-  /** Nothing is known, so any files pass. */
+  /** No digests are known, so any files pass. */
   public static final FileDigests NONE = new FileDigests(Map.of());
 
   /** The file in which an adapter keeps the digests of its base model. */
@@ -33,7 +33,10 @@ public record FileDigests(Map<String, String> sha256) {
   private static final List<String> VOCABULARY =
       List.of("tokenizer.json", "vocab.json", "merges.txt");
 
-  /** These and the settings, which decide on special tokens and on how text is split. */
+  /**
+   * The files of the vocabulary, and the settings that decide on special tokens and on how text is
+   * split.
+   */
   private static final List<String> TOKENIZER =
       Stream.concat(
               VOCABULARY.stream(),
@@ -42,7 +45,6 @@ public record FileDigests(Map<String, String> sha256) {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Copies the map. */
   public FileDigests {
     sha256 = Map.copyOf(sha256);
   }
@@ -109,7 +111,6 @@ public record FileDigests(Map<String, String> sha256) {
     return recorded != null && Files.isRegularFile(config) && !recorded.equals(digest(config));
   }
 
-  /** These digests and those. */
   public FileDigests and(FileDigests other) {
     Map<String, String> all = new TreeMap<>(sha256);
     all.putAll(other.sha256);

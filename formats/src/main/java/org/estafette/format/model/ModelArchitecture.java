@@ -136,7 +136,7 @@ public final class ModelArchitecture {
     return new ModelArchitecture(json, reason, shapes);
   }
 
-  /** The same with the tensors that transformers would save. */
+  /** An architecture that is described by the tensors that transformers would save. */
   static ModelArchitecture listed(
       ObjectNode json, String reason, Map<String, List<Integer>> tensors) {
     SortedMap<String, List<Integer>> shapes = new TreeMap<>(TensorRanges.ORDER);
@@ -227,12 +227,10 @@ public final class ModelArchitecture {
     return json.path("model_type").asText();
   }
 
-  /** The vocabulary size. */
   public int vocabulary() {
     return listed == null ? config().vocabulary() : listed.vocabulary();
   }
 
-  /** The number of blocks of the text model. */
   public int layers() {
     return listed == null ? config().layers() : listed.blocks().count();
   }
@@ -242,7 +240,6 @@ public final class ModelArchitecture {
     return listed == null ? config instanceof GptConfig : listed.isTransposed();
   }
 
-  /** The name of the token table in the layout. */
   public String table() {
     if (listed != null) {
       return listed.table();
@@ -250,7 +247,7 @@ public final class ModelArchitecture {
     return table(isTransposed());
   }
 
-  /** The same in a built-in family. */
+  /** The name of the token table in a built-in family. */
   static String table(boolean gpt2) {
     return gpt2 ? "wte.weight" : "model.embed_tokens.weight";
   }
@@ -295,7 +292,6 @@ public final class ModelArchitecture {
     return listed == null ? Rounding.of(layout) : listed::rounding;
   }
 
-  /** Whether the token table is also the output matrix. */
   boolean isTied() {
     if (listed != null) {
       return listed.head().isEmpty();
@@ -305,7 +301,7 @@ public final class ModelArchitecture {
         : new ConfigJson(json).flag(TIED, true);
   }
 
-  /** The same with an output matrix of its own. */
+  /** This architecture with an output matrix of its own. */
   public ModelArchitecture untied() {
     if (!isTied()) {
       return this;
@@ -352,7 +348,7 @@ public final class ModelArchitecture {
     return tokens == vocabulary() ? this : of(json.deepCopy().put("vocab_size", tokens));
   }
 
-  /** The same with the type of its stored weights, unless config.json names a type. */
+  /** This architecture with the type of its stored weights, unless config.json names a type. */
   ModelArchitecture storedAs(Dtype stored) {
     ConfigJson values = new ConfigJson(json);
     if (values.has("dtype") || values.has("torch_dtype") || stored.bytes() != 2) {

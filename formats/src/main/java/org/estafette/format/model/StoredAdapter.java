@@ -86,7 +86,6 @@ public final class StoredAdapter {
     return changed;
   }
 
-  /** The names of the model's tensors that it trains. */
   Set<String> trained() {
     Set<String> trained = new HashSet<>(layout.inFull());
     layout.lowRank().forEach(l -> trained.add(l.matrix()));
@@ -201,28 +200,24 @@ public final class StoredAdapter {
     }
     if (!unused.isEmpty()) {
       throw new ModelFileException(
-          path
-              + ": no use for "
-              + ModelFolder.some(new ArrayList<>(unused))
-              + " (expected only tensors that "
-              + AdapterConfig.NAME
-              + " calls for, in a model like "
-              + base.path()
-              + ")");
+          "%s: no use for %s (expected only tensors that %s calls for, in a model like %s)"
+              .formatted(
+                  path,
+                  ModelFolder.some(new ArrayList<>(unused)),
+                  AdapterConfig.NAME,
+                  base.path()));
     }
   }
 
-  /** The model that it adapts. */
   public ModelFolder base() {
     return base;
   }
 
-  /** Its configuration, whose targets all have tensors. */
+  /** The adapter's configuration, whose targets all have tensors. */
   public AdapterConfig config() {
     return config;
   }
 
-  /** What it trains. */
   public LoraLayout layout() {
     return layout;
   }

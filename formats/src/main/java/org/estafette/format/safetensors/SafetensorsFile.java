@@ -114,13 +114,8 @@ public final class SafetensorsFile implements AutoCloseable {
   static void checkLength(Layout layout, FlatVector vector) {
     if (vector.length() != layout.length()) {
       throw new IllegalArgumentException(
-          "vector: length="
-              + vector.length()
-              + " (expected "
-              + layout.length()
-              + ", "
-              + layout
-              + ")");
+          "vector: length=%s (expected %s, %s)"
+              .formatted(vector.length(), layout.length(), layout));
     }
   }
 
@@ -144,19 +139,12 @@ public final class SafetensorsFile implements AutoCloseable {
     }
   }
 
-  /** Refuses a tensor that cannot be read as {@code spec}. */
   void check(StoredTensor tensor, TensorSpec spec) throws ModelFileException {
     boolean fits = tensor.shape().equals(spec.shape().stream().map(Integer::longValue).toList());
     if (!fits || !tensor.dtype().isFloating()) {
       throw new ModelFileException(
-          where(tensor)
-              + ": "
-              + tensor.dtype()
-              + " of shape "
-              + tensor.shape()
-              + " (expected F32, F16, BF16 or F64 of shape "
-              + spec.shape()
-              + ")");
+          "%s: %s of shape %s (expected F32, F16, BF16 or F64 of shape %s)"
+              .formatted(where(tensor), tensor.dtype(), tensor.shape(), spec.shape()));
     }
   }
 

@@ -28,10 +28,8 @@ import org.estafette.topology.NameSuggestion;
  * only has them in {@code adapter_model.safetensors}.
  */
 public final class WeightFiles implements AutoCloseable {
-  /** The weights of a model that has one file. */
   public static final String MODEL = "model.safetensors";
 
-  /** The weights of an adapter. */
   public static final String ADAPTERS = "adapter_model.safetensors";
 
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
@@ -72,7 +70,6 @@ public final class WeightFiles implements AutoCloseable {
     }
   }
 
-  /** Whether a folder has the weights of a whole model, not only adapters. */
   public static boolean hasFullModel(Path folder) {
     return Files.exists(folder.resolve(MODEL)) || Files.exists(folder.resolve(INDEX));
   }
@@ -99,12 +96,8 @@ public final class WeightFiles implements AutoCloseable {
       String name = entry.getValue().asText();
       if (!isFileName(name)) {
         throw new ModelFileException(
-            index
-                + ": tensor "
-                + entry.getKey()
-                + " is in "
-                + name
-                + " (expected a file in the same folder)");
+            "%s: tensor %s is in %s (expected a file in the same folder)"
+                .formatted(index, entry.getKey(), name));
       }
       SafetensorsFile file = opened.get(name);
       if (file == null) {
@@ -159,7 +152,6 @@ public final class WeightFiles implements AutoCloseable {
             + "'");
   }
 
-  /** Names of all tensors. */
   public Set<String> names() {
     return byTensor.keySet();
   }
@@ -206,7 +198,6 @@ public final class WeightFiles implements AutoCloseable {
     }
   }
 
-  /** The checks of {@link #readInto} alone. */
   public void check(Layout layout, UnaryOperator<String> names) throws ModelFileException {
     for (TensorSpec spec : layout.tensors()) {
       String name = names.apply(spec.name());
@@ -214,7 +205,6 @@ public final class WeightFiles implements AutoCloseable {
     }
   }
 
-  /** As {@link #readInto}, for one tensor. */
   public void read(String name, TensorSpec spec, FlatVector vector) throws ModelFileException {
     file(name).check(get(name), spec);
     file(name).read(get(name), spec, vector);

@@ -71,12 +71,11 @@ public final class ChatTokenizer {
       {%- endif %}
       """;
 
-  /** Where the template comes from. */
   public enum Origin {
     MODEL,
     USER,
     DEFAULT,
-    /** The plain one, given for a model that was trained with it. */
+    /** The plain template, for a model that was trained with it. */
     LEARNED,
     /** The user wants no template. */
     NONE
@@ -91,7 +90,7 @@ public final class ChatTokenizer {
   /** The model's templates by their names, as they were before any run left them out. */
   private final Map<String, String> own;
 
-  /** The same with the model's template for tools; null unless that is used. */
+  /** This tokenizer with the model's template for tools; null unless that template is used. */
   private final @Nullable ChatTokenizer forTools;
 
   /** The variables that a chat has unless it sets them. */
@@ -202,12 +201,14 @@ public final class ChatTokenizer {
     return origin;
   }
 
-  /** The template's text. */
   public String source() {
     return source;
   }
 
-  /** The same with the model's template for chats with tools; empty if it has no such template. */
+  /**
+   * This tokenizer with the model's template for chats with tools; empty if there is no such
+   * template.
+   */
   public Optional<ChatTokenizer> forTools() {
     return Optional.ofNullable(forTools);
   }

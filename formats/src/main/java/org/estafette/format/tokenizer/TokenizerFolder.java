@@ -37,7 +37,7 @@ public final class TokenizerFolder {
 
   static final String MODEL = "config.json";
 
-  /** The largest tokenizers have 40 MB. */
+  /** A bound on a file's size; the largest tokenizers have 40 MB. */
   private static final long MAX_FILE_BYTES = 1L << 28;
 
   private TokenizerFolder() {}
@@ -65,7 +65,7 @@ public final class TokenizerFolder {
     return open(path, Set.of());
   }
 
-  /** The same for a run that has its own way of reading. */
+  /** Opens a tokenizer for a run that has its own way of reading. */
   public static Tokenizer open(Path given, Set<Reading> reading) throws IOException {
     return open(given, reading, null, false);
   }
@@ -154,12 +154,8 @@ public final class TokenizerFolder {
     long size = Files.size(file);
     if (size > MAX_FILE_BYTES) {
       throw new IOException(
-          file
-              + " has "
-              + size
-              + " bytes (expected at most "
-              + MAX_FILE_BYTES
-              + " in a tokenizer's file)");
+          "%s has %s bytes (expected at most %s in a tokenizer's file)"
+              .formatted(file, size, MAX_FILE_BYTES));
     }
     return Files.readAllBytes(file);
   }

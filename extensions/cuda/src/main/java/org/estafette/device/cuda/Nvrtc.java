@@ -37,12 +37,10 @@ final class Nvrtc implements KernelCompiler {
     errorText = b.linkText("nvrtcGetErrorString");
   }
 
-  /** Loads the library. */
   static Nvrtc open(CudaLibraries.Found found) throws CudaUnavailableException {
     return new Nvrtc(new Binding(found.open(), found.toString()), found.toString());
   }
 
-  /** Compiler options for an architecture. */
   static List<String> options(int architecture) {
     return List.of(
         "--std=c++17", "--gpu-architecture=sm_" + architecture, "-default-device", "-lineinfo");
@@ -131,20 +129,15 @@ final class Nvrtc implements KernelCompiler {
 
   private long create(Arena arena, String name, String source) {
     MemorySegment handle = Binding.slot(arena);
-    MemorySegment headers = arena.allocate(JAVA_LONG);
-    headers.set(
-        JAVA_LONG,
-        0,
-        Binding.chars(
-                arena, KernelSources.text(KernelSources.COMMON).getBytes(StandardCharsets.UTF_8))
-            .address());
-    MemorySegment names = arena.allocate(JAVA_LONG);
-    names.set(JAVA_LONG, 0, arena.allocateFrom(KernelSources.COMMON).address());
+    MemorySegment header = arena.allocateFrom(KernelSources.text(KernelSources.COMMON));
+    MemorySegment headers = arena.allocateFrom(JAVA_LONG, header.address());
+    MemorySegment names =
+        arena.allocateFrom(JAVA_LONG, arena.allocateFrom(KernelSources.COMMON).address());
     call(
         "nvrtcCreateProgram",
         "reading " + name,
         handle.address(),
-        Binding.chars(arena, source.getBytes(StandardCharsets.UTF_8)).address(),
+        arena.allocateFrom(source).address(),
         arena.allocateFrom(name).address(),
         1,
         headers.address(),

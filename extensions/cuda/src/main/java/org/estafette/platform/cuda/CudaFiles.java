@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.estafette.platform.Platform;
 
 /** What the CUDA libraries are called on one platform, and in which folders they may be. */
-public final class CudaFiles {
+public record CudaFiles(Platform platform) {
   private static final Pattern LINUX = Pattern.compile("lib[a-zA-Z-]+\\.so\\.(\\d+)(?:\\..*)?");
 
-  /** Some append the minor version to the major one: nvrtc64_120_0.dll is of CUDA 12. */
+  /** Some names append the minor version to the major one: nvrtc64_120_0.dll is of CUDA 12. */
   private static final Pattern WINDOWS =
       Pattern.compile("[a-zA-Z-]+64_(1\\d|\\d)\\d*(?:_\\d+)?\\.dll");
 
@@ -36,13 +36,6 @@ public final class CudaFiles {
     }
   }
 
-  private final Platform platform;
-
-  public CudaFiles(Platform platform) {
-    this.platform = platform;
-  }
-
-  /** Whether NVIDIA has a driver for this platform. */
   public boolean exist() {
     return platform.os() != Platform.Os.MACOS;
   }
@@ -52,19 +45,16 @@ public final class CudaFiles {
     return onWindows() ? List.of("nvcuda.dll") : List.of("libcuda.so.1", "libcuda.so");
   }
 
-  /** The name of NVIDIA's management library. */
   public String management() {
     return onWindows() ? "nvml.dll" : "libnvidia-ml.so.1";
   }
 
-  /** The kernel compiler. */
   public Library nvrtc() {
     return onWindows()
         ? new Library("nvrtc64_", "nvrtc-builtins64_", "nvrtc64_*.dll", "0_0.dll")
         : new Library("libnvrtc.so", "libnvrtc-builtins.so", "libnvrtc.so", "");
   }
 
-  /** The library for matrix products. */
   public Library cublas() {
     return onWindows()
         ? new Library("cublas64_", "cublasLt64_", "cublas64_*.dll", ".dll")

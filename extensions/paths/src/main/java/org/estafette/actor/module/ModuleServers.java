@@ -38,7 +38,10 @@ final class ModuleServers {
   /** Seconds without an answer after which the run's status says so. */
   private static final int NOTICED = 3;
 
-  /** The cluster notices a dead node much sooner, but not a stuck one, nor while it shuts down. */
+  /**
+   * Seconds of silence after which a server counts as lost. The cluster notices a dead node much
+   * sooner, but not a stuck one, nor one that is shutting down.
+   */
   private static final int GIVEN_UP = 120;
 
   private final Hosts hosts;
@@ -75,7 +78,6 @@ final class ModuleServers {
     this.stalled = stalled;
   }
 
-  /** Lets servers join. */
   void start() {
     hosts.subscribe(PURPOSE, new Events());
   }
@@ -87,7 +89,6 @@ final class ModuleServers {
     return lines;
   }
 
-  /** Whether as many servers are there as the run wants. */
   synchronized boolean complete() {
     return staying().size() >= wanted;
   }

@@ -22,11 +22,8 @@ public record PathShape(List<Integer> choices) {
     double paths = choices.stream().mapToDouble(n -> n).reduce(1, (a, b) -> a * b);
     if (choices.isEmpty() || choices.stream().anyMatch(n -> n < 1) || paths > MOST_PATHS) {
       throw new IllegalArgumentException(
-          "modules per level="
-              + choices
-              + " (expected at least one each, and at most "
-              + MOST_PATHS
-              + " paths)");
+          "modules per level=%s (expected at least one each, and at most %s paths)"
+              .formatted(choices, MOST_PATHS));
     }
   }
 
@@ -43,17 +40,14 @@ public record PathShape(List<Integer> choices) {
     return new PathShape(Arrays.stream(text.split("[x×]")).map(Integer::valueOf).toList());
   }
 
-  /** The number of levels. */
   public int levels() {
     return choices.size();
   }
 
-  /** The number of paths. */
   public int paths() {
     return choices.stream().reduce(1, (a, b) -> a * b);
   }
 
-  /** The number of modules of all levels. */
   public int modules() {
     return firstModule(levels());
   }
@@ -72,7 +66,6 @@ public record PathShape(List<Integer> choices) {
     return firstModule(level) + choice(path, level);
   }
 
-  /** The level of a module. */
   public int level(int module) {
     int level = 0;
     while (module >= firstModule(level + 1)) {

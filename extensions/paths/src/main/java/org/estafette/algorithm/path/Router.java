@@ -34,12 +34,11 @@ public final class Router {
     this.biases = biases;
   }
 
-  /** The number of paths. */
   public int paths() {
     return biases.length;
   }
 
-  /** The tokens of a document that it decides by, after an opening that most documents share. */
+  /** The tokens by which a document is routed, after an opening that most documents share. */
   public int prefix() {
     return features.prefix();
   }

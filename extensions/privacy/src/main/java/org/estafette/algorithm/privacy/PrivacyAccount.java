@@ -21,30 +21,26 @@ public final class PrivacyAccount {
    * @param count how many rounds
    */
   public record Rounds(double noise, double sampling, long count) {
-    /** Checks the numbers. */
     public Rounds {
       if (!(noise > 0 && sampling > 0 && sampling <= 1 && count >= 0)) {
         throw new IllegalArgumentException(
-            "noise="
-                + noise
-                + ", sampling="
-                + sampling
-                + ", count="
-                + count
-                + " (expected > 0, in (0, 1], >= 0)");
+            "noise=%s, sampling=%s, count=%s (expected > 0, in (0, 1], >= 0)"
+                .formatted(noise, sampling, count));
       }
     }
 
-    /** That many rounds of the same mechanism. */
     Rounds times(long rounds) {
       return new Rounds(noise, sampling, rounds);
     }
   }
 
-  /** Counts by a single round of each mechanism, the latest last. */
+  /**
+   * The number of rounds spent with each mechanism, the latest mechanism last. A key is a single
+   * round.
+   */
   private final SequencedMap<Rounds, Long> counts = new LinkedHashMap<>();
 
-  /** Kept because each takes a numerical integration. */
+  /** Accountants are cached, because creating one takes a numerical integration. */
   private final Map<Rounds, PrivacyAccountant> accountants = new HashMap<>();
 
   private final Consumer<Rounds> journal;
@@ -82,7 +78,6 @@ public final class PrivacyAccount {
     return counts.entrySet().stream().map(e -> e.getKey().times(e.getValue())).toList();
   }
 
-  /** The number of rounds spent. */
   public synchronized long rounds() {
     return counts.values().stream().mapToLong(Long::longValue).sum();
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * rounds of a small model take milliseconds, so several share a message on the slow link.
  */
 final class RegionReports {
-  /** So many entries fit comfortably into one control message. */
+  /** A report is full at this many entries, which fit comfortably into one control message. */
   private static final int FULL = 200;
 
   private final PeerId region;
@@ -92,7 +92,7 @@ final class RegionReports {
     return pushes.size() + notes.size() >= FULL;
   }
 
-  /** All since the last report; null if there is nothing. */
+  /** Everything that has happened since the last report; null if there is nothing. */
   @Nullable RegionReport take() {
     if (pushes.isEmpty() && notes.isEmpty()) {
       return null;

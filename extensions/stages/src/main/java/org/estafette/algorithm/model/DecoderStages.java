@@ -43,7 +43,6 @@ public final class DecoderStages {
     this.parameters = decoder.layout();
   }
 
-  /** The number of blocks. */
   public int layers() {
     return config.layers();
   }
@@ -91,7 +90,7 @@ public final class DecoderStages {
         .sum();
   }
 
-  /** The same for the output layer, which only computes the tokens that count in the loss. */
+  /** The cost of the output layer, which only computes the tokens that count in the loss. */
   public double outputCost() {
     return (double) config.vocabulary() * config.width() * products();
   }

@@ -27,7 +27,7 @@ public final class StageModel implements AutoCloseable {
   private final PassShape largest;
   private final ModelWorkspace<Slot[]> workspace;
 
-  /** Only counts rows, so it has no memory on the device. */
+  /** This pack only counts rows, so it has no memory on the device. */
   private final Pack counting;
 
   private PassShape smaller;
@@ -40,7 +40,7 @@ public final class StageModel implements AutoCloseable {
     final DecoderPasses passes;
     final DecoderPasses.Ends ends;
 
-    /** Of the forward pass whose activations are kept. */
+    /** The shape of the forward pass whose activations are kept. */
     @Nullable PassShape shape;
 
     Slot(DecoderPasses passes) {

@@ -11,7 +11,6 @@ import org.estafette.algorithm.data.ImageTable;
  * then green, then blue.
  */
 public final class Cifar10 {
-  /** Size of the images. */
   public static final ImageForm FORM = new ImageForm(32, 32, 3);
 
   /** Classes, airplane to truck. */
@@ -32,7 +31,6 @@ public final class Cifar10 {
    * @param name for messages
    * @param bytes not copied
    */
-  @SuppressWarnings("ArrayRecordComponent") // read once and dropped
   public record Part(String name, byte[] bytes) {}
 
   /**

@@ -167,7 +167,7 @@ public final class ConvNet implements Classifier, InputGradients {
     device.addBias(at.logits, p.bias, n, classes);
   }
 
-  /** Starts from the gradient of the logits, which has overwritten them. */
+  /** Starts from the gradient of the logits, which is stored in place of the logits. */
   private void backwardThroughHead(int n, Tensors p, @Nullable Tensors g, ConvNetActivations at) {
     int last = config.blocks() - 1;
     int width = config.channels().getLast();
@@ -329,7 +329,6 @@ public final class ConvNet implements Classifier, InputGradients {
     workspace.close();
   }
 
-  /** The slices of one flat vector. */
   private final class Tensors {
     final DeviceVector source;
     final DeviceVector[] conv = new DeviceVector[config.blocks()];
@@ -350,7 +349,6 @@ public final class ConvNet implements Classifier, InputGradients {
     }
   }
 
-  /** {@code model.kind = "convnet"}. */
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
     private static final Option<List<Integer>> CHANNELS =

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.estafette.algorithm.data.Batch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,32 +32,24 @@ public final class TableSchema {
       checkDistinct("category of " + name, categories);
       if (!Double.isFinite(mean) || !Double.isFinite(deviation) || deviation <= 0) {
         throw new IllegalArgumentException(
-            "column "
-                + name
-                + " has mean="
-                + mean
-                + ", deviation="
-                + deviation
-                + " (expected finite numbers, and a deviation above 0)");
+            "column %s has mean=%s, deviation=%s (expected finite numbers, and a deviation above 0)"
+                .formatted(name, mean, deviation));
       }
     }
 
-    /** A column of numbers. */
     public static Column numeric(String name, double mean, double deviation) {
       return new Column(name, List.of(), mean, deviation);
     }
 
-    /** A column of categories. */
     public static Column categorical(String name, List<String> categories) {
       return new Column(name, categories, 0, 1);
     }
 
-    /** Whether it holds numbers, and not categories. */
     public boolean isNumeric() {
       return categories.isEmpty();
     }
 
-    /** Its features in a row. */
+    /** The features that this column takes in a row. */
     public int width() {
       return Math.max(1, categories.size());
     }
@@ -68,7 +61,6 @@ public final class TableSchema {
    * @param columns their numbers in {@link TableSchema#columns}, which need not be consecutive
    */
   public record Modality(String name, List<Integer> columns) {
-    /** Copies the columns. */
     public Modality {
       columns = List.copyOf(columns);
     }
@@ -91,11 +83,8 @@ public final class TableSchema {
       List<Column> columns, List<Modality> groups, String label, List<String> classes) {
     if (columns.isEmpty() || classes.size() < 2) {
       throw new IllegalArgumentException(
-          "columns="
-              + columns.size()
-              + ", classes="
-              + classes.size()
-              + " (expected at least one column and two classes)");
+          "columns=%s, classes=%s (expected at least one column and two classes)"
+              .formatted(columns.size(), classes.size()));
     }
     this.columns = List.copyOf(columns);
     this.label = label;
@@ -176,7 +165,6 @@ public final class TableSchema {
     return modalities;
   }
 
-  /** The values of the label. */
   public List<String> classes() {
     return classes;
   }

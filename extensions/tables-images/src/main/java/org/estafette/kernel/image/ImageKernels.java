@@ -11,12 +11,10 @@ import org.estafette.kernel.RowKernels;
  * neither check their arguments nor allocate memory.
  */
 public interface ImageKernels {
-  /** The fastest implementation available in this JVM; see {@link RowKernels#best}. */
   static ImageKernels best() {
     return RowKernels.best().equals(RowKernels.scalar()) ? scalar() : new ImageKernelsVector();
   }
 
-  /** The scalar reference implementation. */
   static ImageKernels scalar() {
     return new ImageKernelsScalar();
   }

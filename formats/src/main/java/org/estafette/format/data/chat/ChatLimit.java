@@ -12,16 +12,9 @@ sealed interface ChatLimit {
   /** Whether the next record is kept. */
   boolean keeps(RawRecord record);
 
-  /** Whether no later record is kept. */
   boolean isReached();
 
-  /** A line for the user, if records were left out. */
   Optional<String> line();
-
-  /** The first records. */
-  static ChatLimit first(long limit) {
-    return new First(limit);
-  }
 
   /** Records that are spread evenly over all files, which it reads for their sizes. */
   static ChatLimit spread(ChatFiles files, long limit) throws UnreadableDataException {
@@ -44,12 +37,12 @@ sealed interface ChatLimit {
     return record.values().toString().length();
   }
 
-  /** See {@link #first}. */
+  /** Keeps the first records. */
   final class First implements ChatLimit {
     private final long limit;
     private long bytes;
 
-    private First(long limit) {
+    First(long limit) {
       this.limit = limit;
     }
 
@@ -71,7 +64,6 @@ sealed interface ChatLimit {
     }
   }
 
-  /** See {@link #spread}. */
   final class Spread implements ChatLimit {
     private final HashSample sample;
     private long records;

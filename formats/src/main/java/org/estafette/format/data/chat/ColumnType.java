@@ -75,7 +75,6 @@ final class ColumnType {
     this.cells = cells;
   }
 
-  /** Takes note of a value. */
   void add(@Nullable Object value) {
     if (value == null || isMissingCell(value)) {
       hasMissingCells |= cells;
@@ -152,7 +151,6 @@ final class ColumnType {
     }
   }
 
-  /** Whether {@link #convert} changes any value. */
   boolean converts() {
     return cells
         ? hasMissingCells || kind != Kind.OTHER
@@ -161,7 +159,7 @@ final class ColumnType {
             || parts.values().stream().anyMatch(ColumnType::converts);
   }
 
-  /** One of the values that were added, in the type of them all. */
+  /** Converts one of the values that were added to the type of the whole column. */
   @Nullable Object convert(@Nullable Object value) {
     if (value == null || isMissingCell(value)) {
       return null;

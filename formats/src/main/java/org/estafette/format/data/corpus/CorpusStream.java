@@ -47,19 +47,21 @@ public final class CorpusStream implements AutoCloseable {
   /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
   private static final int SINGLE_PASS_BYTES = 1 << 26;
 
-  /** The same after {@link #sample}, when longer ones need no first pass. */
+  /**
+   * The limit that replaces {@link #SINGLE_PASS_BYTES} after {@link #sample}, when longer texts
+   * need no first pass.
+   */
   private static final int STREAMED_BYTES = 1 << 21;
 
-  /** A sample of files is drawn only if no file is more than this part of it. */
+  /** Files are sampled only if the sample can be this many times as large as the largest file. */
   private static final int SAMPLE_PARTS = 16;
 
-  /** The least number of files of the mean size in such a sample. */
+  /** A sample of files has room for at least this many files of the mean size. */
   private static final int SAMPLE_FILES = 500;
 
   /** Shards tend to be alike, so a few notices stand for all. */
   private static final int MAX_CSV_NOTICES = 4;
 
-  /** Reads the records of a file. */
   @FunctionalInterface
   public interface RecordReader {
     boolean read(Records records) throws IOException;
@@ -88,7 +90,7 @@ public final class CorpusStream implements AutoCloseable {
   /** The format of each file; null if the files are not sorted by their names. */
   private final @Nullable Function<DocumentCandidate, DataFile> formats;
 
-  /** Of the files that have no byte-order mark. */
+  /** The encoding of the files that have no byte-order mark. */
   private final Charset encoding;
 
   private final Map<String, List<Notice>> csvNotices = new TreeMap<>();
@@ -134,7 +136,6 @@ public final class CorpusStream implements AutoCloseable {
     this.notices = new ArrayList<>(notices);
   }
 
-  /** Lists the files to read. */
   static CorpusStream open(Path path, FileOptions options) throws UnreadableDataException {
     if (Files.isDirectory(path)) {
       FolderScanner folder = FolderScanner.of(path, options);
@@ -238,7 +239,6 @@ public final class CorpusStream implements AutoCloseable {
     return unsampledSize;
   }
 
-  /** The size of the files that are read. */
   public long sampledSize() {
     return toRead().stream().mapToLong(DocumentCandidate::size).sum();
   }
@@ -247,7 +247,6 @@ public final class CorpusStream implements AutoCloseable {
     return sampled == null ? files : sampled;
   }
 
-  /** The file of the document that is being read. */
   public DocumentCandidate currentFile() {
     return Objects.requireNonNull(current);
   }
@@ -322,12 +321,10 @@ public final class CorpusStream implements AutoCloseable {
     return all.toString();
   }
 
-  /** Reads all documents, from the beginning. */
   public void read(StreamedDocument.Sink sink) throws UnreadableDataException {
     read(toRead(), sink);
   }
 
-  /** Reads the documents of these {@link #files}, in their order. */
   public void read(List<DocumentCandidate> some, StreamedDocument.Sink sink)
       throws UnreadableDataException {
     read = 0;
@@ -346,7 +343,7 @@ public final class CorpusStream implements AutoCloseable {
 
   /** The failure for files in which no document was found. */
   public UnreadableDataException withoutText() {
-    List<String> names = files.stream().map(DocumentCandidate::name).toList();
+    List<String> names = DocumentCandidate.names(files);
     return new UnreadableDataException(
         path.toString(),
         "there is no text in "
@@ -359,7 +356,6 @@ public final class CorpusStream implements AutoCloseable {
     return binaryFiles > 0;
   }
 
-  /** The records that the last read has skipped. */
   public long recordsWithoutText() {
     return recordsWithoutText;
   }
@@ -571,7 +567,6 @@ public final class CorpusStream implements AutoCloseable {
     return DataFile.unpacked(() -> counted(file.stream().open()), formats != null);
   }
 
-  /** A file's name in messages. */
   public String label(DocumentCandidate file) {
     if (piece != null) {
       return piece.label();

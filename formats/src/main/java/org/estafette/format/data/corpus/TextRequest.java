@@ -123,7 +123,6 @@ public final class TextRequest {
     return List.of(joined.split(BETWEEN_PATHS, -1));
   }
 
-  /** Whether a value of {@code data.stream} has a run read its text in blocks. */
   public static boolean isStreamed(String stream) {
     return stream.equals("on") || stream.equals("counted");
   }
@@ -165,7 +164,7 @@ public final class TextRequest {
     return request.measuring() || SHARE.read(given) != null ? null : local(given);
   }
 
-  /** A path; for a name on the Hub, which is not looked up, one where nothing is. */
+  /** The given path. A name on the Hub is not looked up, and becomes a path that does not exist. */
   private static Path local(String given) {
     DataSetName name = DataSetName.of(given);
     return name == null
@@ -173,7 +172,6 @@ public final class TextRequest {
         : Path.of(name.hub().repository() + "@");
   }
 
-  /** What the splits of the data are needed for. */
   public static SplitUse use(DatasetRequest request, @Nullable Path heldOut) {
     if (request.measuring()) {
       return SplitUse.MEASURING;

@@ -120,7 +120,6 @@ final class ArrowColumn {
     return type != Type.NONE;
   }
 
-  /** As {@link Records#decodeJson}. */
   void decodeJson() {
     for (int i = 0; i < field.customMetadataLength(); i++) {
       KeyValue entry = field.customMetadata(i);
@@ -128,9 +127,7 @@ final class ArrowColumn {
           "ARROW:extension:name".equals(entry.key()) && "arrow.json".equals(entry.value());
     }
 
-    for (ArrowColumn child : children) {
-      child.decodeJson();
-    }
+    children.forEach(ArrowColumn::decodeJson);
   }
 
   void load(Buffers batch) throws IOException {

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Thrown if data cannot be read; the message names the file, the position and the reason. */
 public final class UnreadableDataException extends IOException {
-  private static final long serialVersionUID = 1;
-
   /** For a table that holds no texts. */
   public static final String LABEL_ADVICE = "; to predict a column, name it with --label";
 
@@ -39,7 +37,6 @@ public final class UnreadableDataException extends IOException {
         : new UnreadableDataException(file, place, reason(cause), cause);
   }
 
-  /** For a table that has none of the wanted columns. */
   static UnreadableDataException noColumn(String file, Set<String> wanted, List<String> columns) {
     return new UnreadableDataException(
         file,
@@ -62,7 +59,7 @@ public final class UnreadableDataException extends IOException {
         null);
   }
 
-  /** For a table without rows, whose columns are then beside the point. */
+  /** The failure for a table without rows, which is reported instead of missing columns. */
   public static UnreadableDataException noRows(String file) {
     return new UnreadableDataException(file, "it has no rows (expected at least one)");
   }

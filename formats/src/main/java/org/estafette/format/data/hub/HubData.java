@@ -63,7 +63,9 @@ public final class HubData {
     return data.folder;
   }
 
-  /** The same without the network; null if the cache lacks something. */
+  /**
+   * The folder for a path or a name, without using the network; null if the cache lacks something.
+   */
   public static @Nullable Path cachedFolder(String given, SplitUse use) {
     DataSetName name = DataSetName.of(given);
     if (name == null) {
@@ -145,7 +147,7 @@ public final class HubData {
         : new UnreadableDataException(name.toString(), 0, reason, cause);
   }
 
-  /** The Hub's client speaks of models, and begins with the name. */
+  /** Adapts a message of the Hub's client, which speaks of models and begins with the name. */
   public static String reason(DataSetName name, IOException failure) {
     return VisibleText.of(
         UnreadableDataException.reason(failure)
@@ -369,11 +371,8 @@ public final class HubData {
    */
   private IOException choose(String seen, Collection<String> choices, List<String> example) {
     return new ModelFileException(
-        seen
-            + " (expected one of "
-            + listed(choices)
-            + "); name it as in "
-            + new DataSetName(name.hub(), example));
+        "%s (expected one of %s); name it as in %s"
+            .formatted(seen, listed(choices), new DataSetName(name.hub(), example)));
   }
 
   private static String listed(Collection<String> names) {

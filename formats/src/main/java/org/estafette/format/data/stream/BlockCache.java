@@ -60,10 +60,8 @@ final class BlockCache {
   /** Blocks that were expected here and read elsewhere are forgotten beyond this number. */
   private static final int REMEMBERED = 1024;
 
-  /** A block of a source. */
   record Id(int source, int block) {}
 
-  /** Where blocks come from. */
   interface Origin {
     /** Equal for blocks with the same tokens. */
     String key(Id id);
@@ -238,11 +236,8 @@ final class BlockCache {
         notices.accept(
             Notice.of(
                 Label.WAITING,
-                "for the next block of the corpus"
-                    + cause
-                    + " ("
-                    + waited.toSeconds()
-                    + " s so far)"));
+                "for the next block of the corpus%s (%s s so far)"
+                    .formatted(cause, waited.toSeconds())));
         due = waited.multipliedBy(4).plus(QUIET);
         told = true;
       }

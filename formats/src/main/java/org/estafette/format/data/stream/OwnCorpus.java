@@ -74,7 +74,9 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   /** Empty until the first blocks have been read. */
   private volatile List<CorpusBlocks.Source> described = List.of();
 
-  /** Only the first blocks are shown, since the others are made while the run trains. */
+  /**
+   * Shows the progress of the first blocks only, since the others are made while the run trains.
+   */
   private volatile ReadProgress progress = ReadProgress.NONE;
 
   /** Lists the files, and reads none whole. */
@@ -143,7 +145,6 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
     return sources.get(source).plan();
   }
 
-  /** What {@link #index} has found. */
   List<CorpusFaults.Found> damage() {
     return damage;
   }

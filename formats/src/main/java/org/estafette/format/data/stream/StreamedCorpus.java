@@ -74,7 +74,6 @@ public final class StreamedCorpus implements CorpusBlocks {
             index, own == null ? List.of() : own.damage(), TextRequest.notices(request));
   }
 
-  /** Opens the corpus of a request whose files this machine can read. */
   public static StreamedText open(DatasetRequest request) throws IOException {
     try {
       return openOwn(request);
@@ -202,11 +201,8 @@ public final class StreamedCorpus implements CorpusBlocks {
     List<Double> weights = request.get(TextRequest.WEIGHTS);
     if (!weights.isEmpty() && weights.size() != index.sources().size()) {
       throw new IllegalArgumentException(
-          "data.weights has "
-              + weights.size()
-              + " numbers (expected "
-              + index.sources().size()
-              + ", one for each --data)");
+          "data.weights has %s numbers (expected %s, one for each --data)"
+              .formatted(weights.size(), index.sources().size()));
     }
     return new StreamedText(
         corpus,

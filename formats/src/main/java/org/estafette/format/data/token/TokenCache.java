@@ -42,7 +42,6 @@ public final class TokenCache {
     this.notices = notices;
   }
 
-  /** The cache key for these contents. */
   public static String key(List<byte[]> parts) {
     MessageDigest digest = Sha256.start();
     for (byte[] part : parts) {
@@ -63,13 +62,12 @@ public final class TokenCache {
     return get(name, about, maker, TokenFolder::isComplete, TokenFolder::read);
   }
 
-  /** Maps the files of a complete entry. */
   @FunctionalInterface
   public interface Reader<T> {
     T read(Path folder, Arena arena) throws IOException;
   }
 
-  /** The same for an entry of any form. */
+  /** Returns an entry of any form, which {@code maker} writes if the cache lacks it. */
   public <T> T get(
       String name,
       String about,
@@ -82,11 +80,8 @@ public final class TokenCache {
       Platform.current().ownerOnly().createFolders(folder);
     } catch (IOException e) {
       throw new IOException(
-          "cannot cache tokenized text in "
-              + folder
-              + ": "
-              + UnreadableDataException.reason(e)
-              + "; set data.cache to another folder",
+          "cannot cache tokenized text in %s: %s; set data.cache to another folder"
+              .formatted(folder, UnreadableDataException.reason(e)),
           e);
     }
     Runnable release = reserve(ready, about);

@@ -28,10 +28,8 @@ public final class ModuleServer implements AutoCloseable {
 
   private long arrived;
 
-  /** Makes outer optimizers. */
   @FunctionalInterface
   public interface Optimizers {
-    /** That of the module with this number and length. */
     OuterOptimizer of(int module, long length);
   }
 
@@ -83,13 +81,8 @@ public final class ModuleServer implements AutoCloseable {
     long room = memoryBytes / Float.BYTES - elements();
     if (length < 1 || length > room || lengths.putIfAbsent(module, length) != null) {
       throw new IllegalArgumentException(
-          "module "
-              + module
-              + " of "
-              + length
-              + " numbers (expected a new one of 1 to "
-              + room
-              + ")");
+          "module %s of %s numbers (expected a new one of 1 to %s)"
+              .formatted(module, length, room));
     }
     if (length > transit.length()) {
       Pages.release(transit);
@@ -163,7 +156,6 @@ public final class ModuleServer implements AutoCloseable {
     return dismissed;
   }
 
-  /** The number of modules that it holds. */
   public int modules() {
     return lengths.size();
   }

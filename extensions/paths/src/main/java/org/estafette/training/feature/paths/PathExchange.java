@@ -19,6 +19,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.CompositeModel;
 import org.estafette.training.exchange.NodeFootprint;
@@ -40,7 +41,6 @@ public final class PathExchange extends CentralExchange {
     this.paths = ConfiguredPaths.of(config, setup.model());
   }
 
-  /** The levels, the router and the modules. */
   public ConfiguredPaths paths() {
     return paths;
   }
@@ -60,7 +60,6 @@ public final class PathExchange extends CentralExchange {
     return PathsSection.of(config).servers();
   }
 
-  /** How long a lost module server is awaited. */
   public Duration patience() {
     return PathsSection.of(config).patience();
   }

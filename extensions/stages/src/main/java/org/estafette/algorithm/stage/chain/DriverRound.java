@@ -16,7 +16,7 @@ import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.memory.Coverage;
 import org.jspecify.annotations.Nullable;
 
-/** The driver's way through one round of training: it sends the batches, and counts the losses. */
+/** The driver's side of one round of training: it sends the batches, and counts the losses. */
 final class DriverRound {
   private final ChainPlan plan;
   private final RemoteStages stages;
@@ -152,7 +152,6 @@ final class DriverRound {
     }
   }
 
-  /** What has been done so far. */
   TrainedRound result() {
     return new TrainedRound(
         reported,
@@ -177,7 +176,6 @@ final class DriverRound {
     return !Double.isFinite(losses) || !ends().stream().allMatch(ChainMessage.Done::finite);
   }
 
-  /** The optimizer's steps, with those of this round. */
   long optimizerStep() {
     return optimizerStep;
   }

@@ -24,7 +24,6 @@ final class RemoteStages {
     }
   }
 
-  /** Uses a piece that has arrived. */
   @FunctionalInterface
   interface Receiver {
     void accept(Slices.Piece piece, Float32Vector values);
@@ -43,7 +42,6 @@ final class RemoteStages {
     return post;
   }
 
-  /** Waits for a message of this round. */
   Answer receive() {
     while (true) {
       ChainLink.Received received = link.receive();
@@ -116,10 +114,10 @@ final class RemoteStages {
   }
 
   /** Sends a message to each stage, and waits until all have taken it. */
-  void restore(IntFunction<ChainMessage.Restore> messages) {
+  void restore(ChainMessage.Restore message) {
     transfer(
-        stage -> List.of(messages.apply(stage)),
-        (stage, message) -> post.send(plan.host(stage), message),
+        _ -> List.of(message),
+        (stage, _) -> post.send(plan.host(stage), message),
         ChainMessage.Taken.class,
         (_, _) -> {});
   }

@@ -65,12 +65,14 @@ public final class ConfiguredStages {
     this.costs = new StageCosts(plan, dataset, model, devices.of(0), this::microBatches);
   }
 
-  /** The stages of a run's parts, whose plan must allow chains. */
   public static ConfiguredStages of(RunParts parts) {
     return find(parts).orElseThrow();
   }
 
-  /** Empty if the plan allows no chains. Only a coordinator asks, so they are built then. */
+  /**
+   * The stages of a run's parts; empty if the plan allows no chains. They are built on the first
+   * call, which only a coordinator makes.
+   */
   public static Optional<ConfiguredStages> find(RunParts parts) {
     if (!StageChoice.isAllowedIn(parts.plan())) {
       return Optional.empty();
@@ -96,12 +98,11 @@ public final class ConfiguredStages {
     return costs;
   }
 
-  /** The run's schedule. */
   public Schedule schedule() {
     return ChainSettings.schedule(config);
   }
 
-  /** Whoever asks for recomputation is short of memory too. */
+  /** A run that asks for recomputation counts as short of memory. */
   private MicroBatches microBatches(int stages, boolean recompute) {
     long steps = Math.max(1, budget.steps());
     return microBatches.computeIfAbsent(
@@ -208,7 +209,7 @@ public final class ConfiguredStages {
         local.count() > 1);
   }
 
-  /** The same for virtual time, where speeds are not measured and all hosts share a device. */
+  /** A host for virtual time, where speeds are not measured and all hosts share a device. */
   public StageParts newSimulatedHost() {
     Device device = devices.of(0);
     return newHost(

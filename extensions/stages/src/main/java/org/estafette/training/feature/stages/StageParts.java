@@ -29,6 +29,7 @@ import org.estafette.training.memory.MemoryNeed;
 import org.estafette.training.memory.MemoryPlan;
 import org.estafette.training.memory.NodeMemory;
 import org.estafette.training.method.ConfiguredMethods;
+import org.estafette.training.run.RunParts;
 
 /**
  * What a stage host opens: a device, and the frozen weights of the layers that it is given. It
@@ -195,7 +196,6 @@ public final class StageParts implements AutoCloseable {
         });
   }
 
-  /** The run's, with this machine's own settings. */
   public RunConfig config() {
     return config;
   }
@@ -210,7 +210,6 @@ public final class StageParts implements AutoCloseable {
     return means.memory();
   }
 
-  /** The compute threads of the stage. */
   public int threads() {
     return means.threads();
   }

@@ -32,10 +32,8 @@ public record StagesSection(
     int microBatch,
     Activations activations,
     SimulatedStagesSection simulated) {
-  /** The longest chain. */
   public static final int MOST = 64;
 
-  /** The format in which activations and their gradients travel. */
   public enum Activations {
     /** In 8 bits on links that would hold the chain up. */
     AUTO,
@@ -95,7 +93,6 @@ public record StagesSection(
           .add(MICRO_BATCH, ACTIVATIONS)
           .include(SimulatedStagesSection.KEYS);
 
-  /** That of a run. */
   public static StagesSection of(RunConfig config) {
     return config.section(StagesSection.class);
   }
@@ -122,7 +119,7 @@ public record StagesSection(
         SimulatedStagesSection.read(v));
   }
 
-  /** Layers that are divided by hand also say how many stages there are. */
+  /** The number of stages, which follows from {@code stages.layers} if the count is "auto". */
   public static int count(SectionReader v) {
     return v.get(COUNT).orElse(v.get(LAYERS).size());
   }
@@ -132,7 +129,10 @@ public record StagesSection(
     return count > 1;
   }
 
-  /** A user's class is not loaded to find out. */
+  /**
+   * The inner optimizer that a built-in schedule asks for. A user's class is not loaded to find
+   * that out.
+   */
   public static Optional<String> optimizer(int count, String schedule) {
     return count > 1
         ? SCHEDULE.methods().find(schedule).flatMap(ScheduleProvider::optimizer)

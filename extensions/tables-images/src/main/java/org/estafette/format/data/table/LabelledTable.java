@@ -21,7 +21,10 @@ import org.estafette.notice.Notice;
 
 /** The rows of a file that have a label. */
 final class LabelledTable {
-  /** Not the run's seed: a resumed run may change that, and must hold out the same rows. */
+  /**
+   * The split does not depend on the run's seed, since a resumed run may change the seed and must
+   * hold out the same rows.
+   */
   private static final long SPLIT_KEY = CounterRandom.key("validation rows of a table");
 
   private final CellValues values;
@@ -94,12 +97,10 @@ final class LabelledTable {
     return heldOut;
   }
 
-  /** See {@link ColumnSurvey#describe}. */
   public TableColumns describe(IntPredicate training) throws UnreadableDataException {
     return new ColumnSurvey(values, options).describe(label, training, notices);
   }
 
-  /** See {@link RowEncoder}. */
   public RowTable encode(TableColumns run, boolean training) throws UnreadableDataException {
     RowEncoder encoder = new RowEncoder(run, values, options, training, notices);
     float[] features = encoder.features();

@@ -38,7 +38,7 @@ public record TableColumns(
   /** Its name in a checkpoint. */
   public static final String FILE = "table.json";
 
-  /** It travels in the run's configuration, which must fit a message. */
+  /** The description travels in the run's configuration, which must fit into a message. */
   public static final int MAX_BYTES = 1 << 16;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -96,7 +96,6 @@ public record TableColumns(
     }
   }
 
-  /** Copies the lists. */
   public TableColumns {
     Objects.requireNonNull(label, "it has no label");
     classes = List.copyOf(classes);
@@ -155,21 +154,15 @@ public record TableColumns(
   public TableColumns with(TableColumns site) {
     if (!TableCells.key(label).equals(TableCells.key(site.label))) {
       throw new IllegalArgumentException(
-          "its label is "
-              + quoted(site.label)
-              + " (expected "
-              + quoted(label)
-              + ", as in the run)");
+          "its label is %s (expected %s, as in the run)"
+              .formatted(quoted(site.label), quoted(label)));
     }
     if (classes.size() > 1
         && site.classes.size() > 1
         && site.classes.stream().noneMatch(classes::contains)) {
       throw new IllegalArgumentException(
-          "its classes are "
-              + listed(site.classes)
-              + " (expected some of "
-              + listed(classes)
-              + "): spell the labels alike at all sites");
+          "its classes are %s (expected some of %s): spell the labels alike at all sites"
+              .formatted(listed(site.classes), listed(classes)));
     }
     List<String> unused = union(leftOut, site.leftOut);
     List<String> names = names();
@@ -187,7 +180,6 @@ public record TableColumns(
         label, union(classes, site.classes), rows + site.rows, all, unused, modalities);
   }
 
-  /** Without the columns that have these names. */
   public TableColumns without(List<String> ignored) {
     List<String> unused = names().stream().filter(n -> TableCells.find(ignored, n) >= 0).toList();
     List<Column> kept = columns.stream().filter(c -> !unused.contains(c.name)).toList();
@@ -234,13 +226,8 @@ public record TableColumns(
       int column = TableCells.find(names(), name.strip());
       if (column < 0) {
         throw new IllegalArgumentException(
-            "the modality "
-                + quoted(group)
-                + " names "
-                + quoted(name)
-                + " (expected one of "
-                + listed(names())
-                + ")");
+            "the modality %s names %s (expected one of %s)"
+                .formatted(quoted(group), quoted(name), listed(names())));
       }
       members.add(column);
     }

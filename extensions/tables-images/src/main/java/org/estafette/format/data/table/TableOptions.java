@@ -67,7 +67,7 @@ record TableOptions(OptionValues values) {
     return values.get(MISSING);
   }
 
-  /** Null if the file is to tell. */
+  /** Null if the decimal mark is to be detected from the file. */
   @Nullable DecimalMark decimal() {
     String word = values.get(DECIMAL);
     return word.equals("auto") ? null : DecimalMark.valueOf(word.toUpperCase(Locale.ROOT));
@@ -78,7 +78,7 @@ record TableOptions(OptionValues values) {
     return values.get(SCHEMA);
   }
 
-  /** Of a file without a byte-order mark. */
+  /** The encoding of a file without a byte-order mark. */
   Charset encoding() {
     return TextDecoder.charset(values.get(TextRequest.ENCODING));
   }
