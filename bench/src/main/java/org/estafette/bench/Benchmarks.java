@@ -35,12 +35,10 @@ public final class Benchmarks {
     return report;
   }
 
-  /** The report as indented JSON. */
   public static String json(Map<String, Object> report) throws IOException {
     return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(report);
   }
 
-  /** Writes the report and prints its path. */
   public static void write(Path file, Map<String, Object> report) throws IOException {
     Files.createDirectories(file.toAbsolutePath().getParent());
     Files.writeString(file, json(report));

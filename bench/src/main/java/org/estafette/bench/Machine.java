@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 public final class Machine {
   private Machine() {}
 
-  /** Processor, cores, memory, system and JVM. */
   public static Map<String, Object> describe() {
     Map<String, Object> machine = new LinkedHashMap<>();
     machine.put("cpu", cpu());

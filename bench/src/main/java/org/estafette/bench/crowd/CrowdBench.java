@@ -34,7 +34,6 @@ public final class CrowdBench {
    */
   record Row(String codec, int workers, List<Double> seconds, long peakBytes) {}
 
-  /** Runs the benchmark and writes its results. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Map<String, String> options = new LinkedHashMap<>();
     options.put("--out", "bench/results/crowd.json");

@@ -10,8 +10,8 @@ import org.estafette.bench.finetune.Rows;
 import org.estafette.bench.finetune.Workspace;
 
 /**
- * The goals of the PyTorch engine, as far as a CPU can measure them. bench/README.md says what is
- * measured.
+ * The speed and losses of the PyTorch engine, as far as a CPU can measure them. bench/README.md
+ * says what is measured.
  *
  * <pre>
  * dev/bench engine --data FOLDER [--rows 'trl-*,chats*'] [--steps N] [--chats N] [--out FILE]
@@ -21,7 +21,6 @@ import org.estafette.bench.finetune.Workspace;
 public final class EngineBench {
   private EngineBench() {}
 
-  /** Runs the benchmark. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Map<String, String> options = Workspace.options("engine", 20);
     options.put("--fast-steps", "5000");

@@ -5,30 +5,19 @@ import static org.estafette.bench.finetune.Tables.gigabytes;
 import static org.estafette.bench.finetune.Tables.head;
 import static org.estafette.bench.finetune.Tables.line;
 
+import java.util.stream.IntStream;
 import org.estafette.bench.finetune.Results;
-import org.estafette.bench.finetune.Tables;
 
-/** Prints the measurements and the goals in Markdown. */
+/** Prints the measurements in Markdown. */
 final class EngineTables {
-  private static final String TESTED =
-      """
-      These goals are tests, which dev/acceptance runs and this benchmark does not:
-      - acceptance/test_engine_steps.py: packed equals separate; one wait a round
-      - acceptance/test_engine.py: a run's loss equals PEFT's; faults lose nothing
-      """;
-
   private EngineTables() {}
 
   /**
    * @param steps whose losses are compared
    */
   static void print(Results results, int steps) {
-    head("", "final loss", "");
-    for (String row : results.with(Results.OWN_LOSS)) {
-      if (!results.with(Results.SECONDS).contains(row)) {
-        line(row, cell("%.6f", results.get(row, Results.OWN_LOSS)), results.note(row));
-      }
-    }
+    head("", "largest difference in " + steps + " steps");
+    line("the engines' losses", cell("%.1e", largestDifference(results, steps)));
     head("", "time", "peak memory", "loss", "");
     for (String row : results.with(Results.SECONDS)) {
       line(
@@ -50,14 +39,18 @@ final class EngineTables {
           cell("%.1f s", results.get(row, StandInRows.HIDDEN)),
           cell("%.1f", results.get(row, StandInRows.LOAD)));
     }
-    Tables.print(new EngineGoals(results, steps).all());
-    String trl = results.fastest("trl");
-    line(
-        "chats-bare: time against " + trl + ", without validation and samples",
-        cell("%.3f", results.ratio(Results.SECONDS, "chats-bare", trl)),
-        "",
-        "no goal");
     System.out.println();
-    System.out.println(TESTED);
+  }
+
+  /** NaN unless both engines have taken so many steps. */
+  static double largestDifference(Results results, int steps) {
+    double[] java = results.series("one-java", LossRows.LOSSES);
+    double[] torch = results.series("one-torch", LossRows.LOSSES);
+    return Math.min(java.length, torch.length) < steps
+        ? Double.NaN
+        : IntStream.range(0, steps)
+            .mapToDouble(i -> Math.abs(torch[i] - java[i]))
+            .max()
+            .orElseThrow();
   }
 }

@@ -1,6 +1,5 @@
 package org.estafette.bench.engine;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -8,19 +7,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.estafette.bench.finetune.ChatRows;
-import org.estafette.bench.finetune.Measured;
-import org.estafette.bench.finetune.Nodes;
 import org.estafette.bench.finetune.Results;
 import org.estafette.bench.finetune.Row;
 import org.estafette.bench.finetune.RunRecord;
 import org.estafette.bench.finetune.Workspace;
 
-/**
- * Pairs of runs that differ only in an engine, and so should have the same losses.
- *
- * <p>Two workers have synchronous rounds, because the order of asynchronous pushes would hide the
- * engines' difference.
- */
+/** Two runs that differ only in their engine, and so should have the same losses. */
 final class LossRows {
   /** The training loss of each step. */
   static final String LOSSES = "losses";
@@ -40,8 +32,6 @@ final class LossRows {
     Map<String, Row> rows = new LinkedHashMap<>();
     rows.put("one-java", row -> one(row, "java"));
     rows.put("one-torch", row -> one(row, "torch"));
-    rows.put("two-java", row -> two(row, "java"));
-    rows.put("two-mixed", row -> two(row, "torch"));
     return rows;
   }
 
@@ -62,7 +52,9 @@ final class LossRows {
 
   private ObjectNode one(String row, String engine) throws IOException, InterruptedException {
     RunRecord run = new RunRecord(workspace, row);
-    ObjectNode figures = figures(run, workspace.run(row, command(row, engine)));
+    // Time and memory are left out, because rounds of one step would misrepresent them.
+    ObjectNode figures = run.figures(workspace.run(row, command(row, engine))).retain(Results.NOTE);
+    figures.set(Results.OWN_LOSS, run.summary().at("/fine_tune/after"));
     ArrayNode losses = figures.putArray(LOSSES);
     run.pushes().values().forEach(own -> own.forEach(push -> losses.add(push.get("loss"))));
     if (losses.size() < workspace.steps()) {
@@ -70,40 +62,5 @@ final class LossRows {
           losses.size() + " steps (expected at least " + workspace.steps() + "): raise --chats");
     }
     return figures;
-  }
-
-  /**
-   * The coordinator's worker is built in, and a node has the other. In asynchronous rounds, the
-   * order of the pushes would change the loss of so short a run more than any engine.
-   */
-  private ObjectNode two(String row, String engine) throws IOException, InterruptedException {
-    RunRecord run = new RunRecord(workspace, row);
-    List<String> command = command(row, "java");
-    command.addAll(List.of("--threads", "1", "--port", String.valueOf(Nodes.freePort())));
-    Workspace.set(command, "strategy=sync", "workers.await-nodes=2");
-    List<String> node =
-        Engines.with(
-            engine,
-            workspace.python(),
-            Workspace.estafette("node", "--workers", 1, "--threads", 1));
-    ObjectNode figures;
-    try (Nodes nodes = new Nodes(workspace, run, Map.of(row + "-node", node))) {
-      figures = figures(run, nodes.run(command));
-    }
-    List<Integer> steps = run.pushes().values().stream().map(List::size).toList();
-    // The coordinator's worker has the first round to itself, and perhaps the last.
-    if (steps.size() != 2 || Math.abs(steps.getFirst() - steps.getLast()) > 2) {
-      throw new IOException("the workers took " + steps + " steps (expected half for each of two)");
-    }
-    return figures.put(
-        Results.NOTE,
-        steps.getFirst() + " steps in java, and " + steps.getLast() + " in " + engine);
-  }
-
-  /** Without time and memory, which rounds of one step would misrepresent. */
-  private static ObjectNode figures(RunRecord run, Measured cost) throws IOException {
-    JsonNode summary = run.summary();
-    ObjectNode figures = run.figures(cost).retain(Results.NOTE);
-    return figures.set(Results.OWN_LOSS, summary.at("/fine_tune/after"));
   }
 }

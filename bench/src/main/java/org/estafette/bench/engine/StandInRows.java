@@ -18,9 +18,8 @@ import org.estafette.bench.finetune.Workspace;
 /**
  * Runs whose engine only sleeps, to see whether all else keeps up with a GPU.
  *
- * <p>The stand-in trains alone, on an invited node, in a pair whose link a proxy limits to 100
- * Mbit/s, or beside a real Java worker. Like a GPU, it reuses freed vectors. Every delay but that
- * in the column {@code hidden} counts against it, and so does each copy of a vector.
+ * <p>The stand-in trains alone, or on an invited node. Like a GPU, it reuses freed vectors. Every
+ * delay but that in the column {@code hidden} counts against it, and so does each copy of a vector.
  */
 final class StandInRows {
   /** From the first step to the last. */
@@ -35,15 +34,6 @@ final class StandInRows {
   /** What the host did while the end of a step was still queued. */
   static final String HIDDEN = "hidden_seconds";
 
-  /** As in {@code stand_in.py}. */
-  static final double STEP_SECONDS = 0.02;
-
-  /** The interval of the run that is killed, which thus writes several checkpoints. */
-  static final int CHECKPOINT_SECONDS = 10;
-
-  /** Begins the names of the second stand-in's figures. */
-  static final String OF_NODE = "node_";
-
   /** The system's load average of the row's last minute. */
   static final String LOAD = "load";
 
@@ -52,11 +42,6 @@ final class StandInRows {
 
   /** Of short chats, in a step of the largest size that a fine-tune chooses. */
   private static final int BYTES_PER_STEP = 10_000;
-
-  /** The tokens of a step for which the built-in engine needs about 2 s on one core. */
-  private static final int SMALL_STEP = 128;
-
-  private static final int MEGABITS = 100;
 
   private final Workspace workspace;
   private final int steps;
@@ -73,9 +58,6 @@ final class StandInRows {
     Map<String, Row> rows = new LinkedHashMap<>();
     rows.put("stand-in", this::alone);
     rows.put("stand-in-node", this::onNode);
-    rows.put("stand-in-pair", this::pair);
-    rows.put("stand-in-java", this::besideJava);
-    rows.put("stand-in-killed", this::killed);
     return rows;
   }
 
@@ -87,82 +69,19 @@ final class StandInRows {
   /** The coordinator's stand-in only validates. */
   private ObjectNode onNode(String row) throws IOException, InterruptedException {
     List<String> command = withStandIn(row + "-coordinator", command(row));
-    command.add("--nodes-only");
-    invite(command, "127.0.0.1", Nodes.freePort());
-    run(row, command, withStandIn(row, Workspace.estafette("node")));
+    command.addAll(List.of("--nodes-only", "--workers", "1", "--invite", "--host", "127.0.0.1"));
+    command.addAll(List.of("--port", String.valueOf(Nodes.freePort())));
+    List<String> node = withStandIn(row, Workspace.estafette("node"));
+    try (Nodes nodes =
+        new Nodes(workspace, new RunRecord(workspace, row), Map.of(row + "-node", node))) {
+      nodes.run(command);
+    }
     return figures(row);
   }
 
-  /** The coordinator has one stand-in, and a node behind a slow link has the other. */
-  private ObjectNode pair(String row) throws IOException, InterruptedException {
-    int port = Nodes.freePort();
-    try (SlowLink link = new SlowLink(port, MEGABITS)) {
-      List<String> command = withStandIn(row, command(row, 2 * epochs()));
-      invite(command, "127.0.0.1:" + link.port(), port);
-      Workspace.set(command, "workers.await-nodes=2");
-      run(row, command, withStandIn(row + "-node", Workspace.estafette("node", "--route", "tls")));
-    }
-    ObjectNode figures = figures(row);
-    workspace
-        .read(row + "-node.json")
-        .properties()
-        .forEach(each -> figures.set(OF_NODE + each.getKey(), each.getValue()));
-    return figures;
-  }
-
-  /** A node really computes. Steps have one chat, so that it is about 100 times as slow. */
-  private ObjectNode besideJava(String row) throws IOException, InterruptedException {
-    List<String> command =
-        withStandIn(row, command(row, (double) steps / Files.readAllLines(chats()).size()));
-    command.addAll(List.of("--batch", "1", "--context", String.valueOf(SMALL_STEP)));
-    invite(command, "127.0.0.1", Nodes.freePort());
-    Workspace.set(command, "workers.await-nodes=2");
-    List<String> node = Workspace.estafette("node", "--workers", 1, "--threads", 1);
-    run(row, command, Engines.with("java", workspace.python(), node));
-    double step =
-        new RunRecord(workspace, row)
-            .pushes().getOrDefault("worker-1", List.of()).stream()
-                .mapToDouble(
-                    push -> push.path("round_seconds").asDouble() / push.path("steps").asInt())
-                .min()
-                .orElseThrow(
-                    () -> new IOException("the Java worker has pushed nothing (expected a step)"));
-    return figures(row).put("java_step_seconds", step);
-  }
-
-  private ObjectNode killed(String row) throws IOException, InterruptedException {
-    List<String> command = withStandIn(row, command(row));
-    Workspace.set(command, "checkpoint.every=" + CHECKPOINT_SECONDS + "s");
-    return new KilledRun(new RunRecord(workspace, row), workspace.folder().resolve(row + ".steps"))
-        .killAfter(steps * 2L / 5, command);
-  }
-
-  private static void invite(List<String> command, String host, int port) {
-    command.addAll(
-        List.of("--workers", "1", "--invite", "--host", host, "--port", String.valueOf(port)));
-  }
-
-  private void run(String row, List<String> coordinator, List<String> node)
-      throws IOException, InterruptedException {
-    try (Nodes nodes =
-        new Nodes(workspace, new RunRecord(workspace, row), Map.of(row + "-node", node))) {
-      nodes.run(coordinator);
-    }
-  }
-
-  private Path chats() {
-    return workspace.data().resolve("train.jsonl");
-  }
-
   private List<String> command(String row) throws IOException {
-    return command(row, epochs());
-  }
-
-  private double epochs() throws IOException {
-    return (double) steps * BYTES_PER_STEP / Files.size(chats());
-  }
-
-  private List<String> command(String row, double epochs) {
+    double epochs =
+        (double) steps * BYTES_PER_STEP / Files.size(workspace.data().resolve("train.jsonl"));
     return Workspace.estafette(
         "train",
         "--out",

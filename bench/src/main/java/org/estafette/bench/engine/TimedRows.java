@@ -10,12 +10,7 @@ import org.estafette.bench.finetune.ChatRows;
 import org.estafette.bench.finetune.Row;
 import org.estafette.bench.finetune.Workspace;
 
-/**
- * One epoch of LoRA on chats, by TRL and by the PyTorch engine, from start to exit.
- *
- * <p>The row {@code chats-bare} writes no samples and validates only one batch, since TRL does
- * neither.
- */
+/** One epoch of LoRA on chats, by TRL and by the PyTorch engine, from start to exit. */
 final class TimedRows {
   private final Workspace workspace;
   private final ChatRows chats;
@@ -31,29 +26,18 @@ final class TimedRows {
     for (String mode : Bfloat16Units.modesOfTrl(Bfloat16Units.cpuinfo())) {
       rows.put("trl-" + mode, row -> chats.peer(row, mode));
     }
-    rows.put("chats", row -> ours(row));
-    rows.put(
-        "chats-bare",
-        row -> ours(row, "evaluation.every=1", "evaluation.batches=1", "evaluation.sample=0"));
-    rows.put(
-        "chats-java",
-        row ->
-            chats.ours(
-                row, Engines.with("java", workspace.python(), chats.command(row, "train", "1"))));
-    rows.put("busy", new BusyRow(workspace, chats));
+    rows.put("chats", this::ours);
     return rows;
   }
 
-  private ObjectNode ours(String row, String... settings) throws IOException, InterruptedException {
+  private ObjectNode ours(String row) throws IOException, InterruptedException {
     if (!proved) {
       // A machine proves its device once, and not in every run.
       workspace.run(
           "proof", torch(Workspace.estafette("generate", workspace.model(), "--tokens", 1)));
       proved = true;
     }
-    List<String> command = chats.command(row, "train", "1");
-    Workspace.set(command, settings);
-    return chats.ours(row, torch(command));
+    return chats.ours(row, torch(chats.command(row, "train", "1")));
   }
 
   private List<String> torch(List<String> command) {

@@ -13,7 +13,6 @@ public final class Bfloat16Units {
 
   private Bfloat16Units() {}
 
-  /** What Linux says about this machine's processor. */
   public static String cpuinfo() throws IOException {
     return Files.readString(Path.of("/proc/cpuinfo"));
   }
@@ -27,7 +26,7 @@ public final class Bfloat16Units {
     return present(cpuinfo) ? Stream.concat(float32.stream(), bfloat16.stream()).toList() : float32;
   }
 
-  /** TRL's modes that may be its best. */
+  /** The modes of TRL that may be its fastest on this processor. */
   public static List<String> modesOfTrl(String cpuinfo) {
     return modes(
         cpuinfo,

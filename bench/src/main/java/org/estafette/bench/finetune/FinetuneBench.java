@@ -20,7 +20,6 @@ import org.estafette.bench.Benchmarks;
 public final class FinetuneBench {
   private FinetuneBench() {}
 
-  /** Runs the benchmark. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Map<String, String> options = Workspace.options("finetune", 24);
     options.put("--repeats", "3");

@@ -20,7 +20,6 @@ public record Measured(double seconds, long peakBytes) {
   /** Our exit status after a signal and the checkpoint that follows it. */
   private static final int INTERRUPTED = 130;
 
-  /** Says whether a command has run for long enough. */
   @FunctionalInterface
   interface Enough {
     boolean now() throws IOException;

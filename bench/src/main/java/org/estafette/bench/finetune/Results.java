@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
@@ -20,7 +19,6 @@ public final class Results {
   static final String ESTIMATE = "estimated_bytes";
   static final String RATE = "tokens_per_second";
   static final String PARAMETERS = "parameters";
-  static final String SGEMM = "sgemm_flops";
   static final String VALIDATING = "validating_seconds";
 
   /** As the run has measured it, on the base that it trained on. */
@@ -86,7 +84,6 @@ public final class Results {
     return middle;
   }
 
-  /** Adds figures to those that a row has. */
   public void add(String row, ObjectNode figures) throws IOException {
     rows.withObjectProperty(row).setAll(figures);
     save();
@@ -112,35 +109,14 @@ public final class Results {
     return rows.path(row).path(figure).valueStream().mapToDouble(JsonNode::asDouble).toArray();
   }
 
-  /** NaN unless both were measured. */
-  public double ratio(String figure, String row, String other) {
-    return get(row, figure) / get(other, figure);
-  }
-
   public String note(String row) {
     return rows.path(row).path(NOTE).asText();
   }
 
-  /** The rows that have this figure. */
   public List<String> with(String figure) {
     return rows.properties().stream()
         .filter(r -> r.getValue().has(figure))
         .map(Map.Entry::getKey)
         .toList();
-  }
-
-  /** The fastest of a peer's rows: by tokens per second if they have these, or else by time. */
-  public String fastest(String peer) {
-    return fastest(peer, _ -> true);
-  }
-
-  /** The same among some of its modes. */
-  String fastest(String peer, Predicate<String> mode) {
-    ToDoubleFunction<String> speed =
-        row -> Double.isNaN(get(row, RATE)) ? 1 / get(row, SECONDS) : get(row, RATE);
-    return with(SECONDS).stream()
-        .filter(row -> row.startsWith(peer + "-") && mode.test(row.substring(peer.length() + 1)))
-        .max(Comparator.comparingDouble(speed))
-        .orElse(peer);
   }
 }

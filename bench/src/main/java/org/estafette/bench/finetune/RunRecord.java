@@ -50,7 +50,6 @@ public record RunRecord(Path folder, Path log) {
             .collect(Collectors.joining(", ")));
   }
 
-  /** The pushes that were applied so far, by worker. */
   public Map<String, List<JsonNode>> pushes() throws IOException {
     Map<String, List<JsonNode>> pushes = new TreeMap<>();
     Path metrics = folder.resolve("metrics.jsonl");

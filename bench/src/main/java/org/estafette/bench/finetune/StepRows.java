@@ -15,13 +15,11 @@ import java.util.Objects;
  *
  * <p>The peer is timed for a quarter of {@code --steps}. The rows {@code all-validated} and {@code
  * qwen3-0.6b} take a sixth of them, and {@code qwen3-4b} a twelfth. That one runs in q4_0, and in a
- * cgroup of 6 GB if {@code systemd-run} can make one. Its speed is also given as a share of that of
- * a 2048³ product in float32, counting four operations for each parameter and token. The first run
- * on a quantized base includes its conversion.
+ * cgroup of 6 GB if {@code systemd-run} can make one. The first run on a quantized base includes
+ * its conversion.
  */
 final class StepRows {
-  /** The peer's modes that compute in float32. */
-  static final List<String> FLOAT32_MODES = List.of("float32", "onednn", "compiled");
+  private static final List<String> FLOAT32_MODES = List.of("float32", "onednn", "compiled");
 
   private static final List<String> BFLOAT16_MODES =
       List.of("autocast", "bfloat16", "compiled-autocast", "compiled-bfloat16");
@@ -160,8 +158,7 @@ final class StepRows {
     Workspace.set(command, "model.base=q4_0", "compute.memory=6GB", "model.recompute=" + recompute);
     List<String> limit = memoryLimit();
     command.addAll(0, limit);
-    double sgemm = SgemmRate.onAllProcessors();
-    ObjectNode figures = ours(row, command).put(Results.SGEMM, sgemm);
+    ObjectNode figures = ours(row, command);
     String how =
         limit.isEmpty() ? "only the peak was measured, without a cgroup" : "in a cgroup of 6 GB";
     return figures.put(Results.NOTE, figures.get(Results.NOTE).asText() + "; " + how);

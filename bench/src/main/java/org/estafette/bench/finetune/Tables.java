@@ -2,10 +2,9 @@ package org.estafette.bench.finetune;
 
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
-import java.util.List;
 import java.util.Locale;
 
-/** Prints the measurements and the goals in Markdown. */
+/** Prints the measurements in Markdown. */
 public final class Tables {
   private Tables() {}
 
@@ -33,7 +32,6 @@ public final class Tables {
           cell("%.0f", results.get(row, "exact")) + cell(" of %.0f", results.get(row, "questions")),
           results.note(row));
     }
-    print(new Goals(results).all());
     System.out.println();
   }
 
@@ -50,15 +48,6 @@ public final class Tables {
     return all.getCount() == 0
         ? ""
         : " (" + cell(format, all.getMin()) + " to " + cell(format, all.getMax()) + ")";
-  }
-
-  /** Prints each goal with its verdict. */
-  public static void print(List<Goal> goals) {
-    head("", "measured", "goal", "");
-    for (Goal goal : goals) {
-      String format = Math.abs(goal.measured()) < 0.01 ? "%.1e" : "%.3f";
-      line(goal.what(), cell(format, goal.measured()), goal.wanted(), goal.verdict());
-    }
   }
 
   public static void head(String... columns) {

@@ -60,7 +60,6 @@ public final class Workspace {
     System.out.println("runs and logs: " + folder);
   }
 
-  /** The value of an option that counts something. */
   public static int positive(Map<String, String> options, String name) {
     String value = Objects.requireNonNull(options.get(name));
     if (!value.matches("[1-9]\\d{0,8}")) {
@@ -120,7 +119,6 @@ public final class Workspace {
     return folder;
   }
 
-  /** The folder of {@code --data}, with all chats. */
   public Path data() {
     return data;
   }
@@ -148,7 +146,6 @@ public final class Workspace {
     return command(List.of(Path.of("estafette").toAbsolutePath().toString()), arguments);
   }
 
-  /** Adds settings to a call of the launcher. */
   public static void set(List<String> command, String... settings) {
     for (String setting : settings) {
       command.addAll(List.of("--set", setting));
@@ -188,7 +185,6 @@ public final class Workspace {
     return Measured.run(command, log(row));
   }
 
-  /** A JSON file in the folder. */
   public JsonNode read(String file) throws IOException {
     return JSON.readTree(folder.resolve(file).toFile());
   }

@@ -12,12 +12,10 @@ import java.util.Locale;
  * @param allowed maximum allowed difference
  */
 record Agreement(String what, double difference, double allowed) {
-  /** Whether the difference is within the limit. */
   public boolean holds() {
     return difference <= allowed;
   }
 
-  /** Compares results one by one. */
   static Agreement of(
       String what, List<float[]> results, List<float[]> references, double allowed) {
     if (results.size() != references.size()) {

@@ -26,7 +26,6 @@ final class Correctness {
     this.allowed = precision == ComputePrecision.FLOAT32 ? 1e-4 : 2e-2;
   }
 
-  /** Compares all operations. */
   List<Agreement> operations(long seed) {
     return compare(
         Stream.of(
@@ -47,7 +46,6 @@ final class Correctness {
     return CodecCases.compare(device, seed, CodecCases.LONG);
   }
 
-  /** Compares the loss and gradient of all models. */
   List<Agreement> models(long seed) {
     return compare(ModelCases.all(seed).stream());
   }
@@ -60,7 +58,6 @@ final class Correctness {
     return c.discontinuous() && allowed > 1e-3 ? Case.ALLOWED_IF_DISCONTINUOUS : allowed;
   }
 
-  /** The cases that are not deterministic. */
   List<String> unrepeatable(long seed) {
     List<String> names = new ArrayList<>();
     Stream.of(

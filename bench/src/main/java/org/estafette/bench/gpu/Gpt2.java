@@ -43,7 +43,6 @@ record Gpt2(GptConfig config, int batch) {
     return 6 * parameters + 12.0 * config.layers() * config.width() * config.context();
   }
 
-  /** A trainer with the model's initial parameters. */
   DeviceTrainer trainer(Device device) {
     return trainer(device, false);
   }
@@ -69,7 +68,6 @@ record Gpt2(GptConfig config, int batch) {
     return trainer;
   }
 
-  /** The model's initial parameters. */
   Float32Vector start(Device device) {
     Float32Vector start = Float32Vector.allocate(config.layout().length());
     try (Gpt gpt = new Gpt(device, config, 1)) {

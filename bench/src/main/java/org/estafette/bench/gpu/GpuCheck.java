@@ -45,7 +45,6 @@ public final class GpuCheck {
     this.out = out;
   }
 
-  /** Runs the check and exits with its status. */
   public static void main(String[] args) throws IOException {
     int status = new GpuCheck(Options.of(args), System.out).run();
     System.out.flush();
@@ -92,7 +91,6 @@ public final class GpuCheck {
     return bad ? DISAGREES : 0;
   }
 
-  /** Runs the selected checks on one device. */
   void check(Device device, ComputePrecision precision) {
     line("%n%s", device.description());
     Map<String, Object> results = new LinkedHashMap<>();

@@ -22,7 +22,6 @@ final class OpCases {
     this.numbers = new Numbers(seed);
   }
 
-  /** All cases, with random data from the seed. */
   static List<Case> all(long seed) {
     OpCases c = new OpCases(seed);
     c.vectors();

@@ -54,7 +54,6 @@ record Options(
         small);
   }
 
-  /** Whether a part of the check is selected. */
   boolean wants(String part) {
     return only.equals("all") || only.equals(part);
   }

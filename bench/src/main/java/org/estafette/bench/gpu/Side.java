@@ -16,14 +16,12 @@ final class Side implements AutoCloseable {
     this.device = device;
   }
 
-  /** A vector with these values. */
   DeviceVector of(float[] numbers) {
     DeviceVector v = allocate(numbers.length);
     device.upload(numbers, 0, numbers.length, v);
     return v;
   }
 
-  /** A vector with these ints. */
   DeviceVector of(int[] numbers) {
     DeviceVector v = allocate(numbers.length);
     device.upload(numbers, 0, numbers.length, v);
@@ -43,14 +41,12 @@ final class Side implements AutoCloseable {
     return arena.all();
   }
 
-  /** Adds a vector to the results. */
   void result(DeviceVector v) {
     float[] numbers = new float[(int) v.length()];
     device.download(v, numbers, numbers.length);
     results.add(numbers);
   }
 
-  /** Adds a number to the results. */
   void result(double number) {
     results.add(new float[] {(float) number});
   }

@@ -19,7 +19,6 @@ final class Speed {
    */
   record Result(double tokensPerSecond, double spread, double loss) {}
 
-  /** Measures {@code rounds} rounds of {@code steps} steps. */
   static Result measure(Device device, Gpt2 model, int rounds, int steps) {
     double[] seconds = new double[rounds];
     double loss = Double.NaN;

@@ -94,7 +94,7 @@ final class CoordinatorLoad {
     return row;
   }
 
-  static Stream<WorkerStatus> workers(ManagementClient client) throws InterruptedException {
+  private static Stream<WorkerStatus> workers(ManagementClient client) throws InterruptedException {
     return Stream.of(client.read(client.get("/estafette/workers"), WorkerStatus[].class))
         .filter(WorkerStatus::live);
   }

@@ -21,7 +21,7 @@ final class Job implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 900;
 
   /** With shared memory of their own, the nodes have to use sockets. */
-  static final List<String> ELSEWHERE =
+  private static final List<String> ELSEWHERE =
       List.of(
           "nice",
           "unshare",
@@ -36,7 +36,7 @@ final class Job implements AutoCloseable {
   private static final List<String> FOR_MANY_NODES =
       List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmn512m");
 
-  final Path run;
+  private final Path run;
   private final Path folder;
   private final long stepMillis;
   private final List<String> line;
@@ -62,24 +62,20 @@ final class Job implements AutoCloseable {
     System.out.println("the processes write to " + folder);
   }
 
-  /** Starts so many in one JVM. */
   Process startNodes(int count) throws IOException {
     return start(ELSEWHERE, ManyNodes.class, List.of(run.toString(), "" + count));
   }
 
   Process startTask() throws IOException {
-    return startTask(List.of());
-  }
-
-  Process startTask(List<String> prefix) throws IOException {
     return start(
-        prefix,
+        List.of(),
         Main.class,
         Stream.concat(line.stream(), Stream.of("--out", run.toString())).toList());
   }
 
   /** Starts a JVM with the launcher's flags. */
-  Process start(List<String> prefix, Class<?> main, List<String> arguments) throws IOException {
+  private Process start(List<String> prefix, Class<?> main, List<String> arguments)
+      throws IOException {
     Path output = folder.resolve(outputs.size() + ".out");
     List<String> command = new ArrayList<>(prefix);
     command.addAll(
@@ -100,7 +96,7 @@ final class Job implements AutoCloseable {
     return process;
   }
 
-  String output(Process process) throws IOException {
+  private String output(Process process) throws IOException {
     return new String(
         Files.readAllBytes(Objects.requireNonNull(outputs.get(process))), StandardCharsets.UTF_8);
   }

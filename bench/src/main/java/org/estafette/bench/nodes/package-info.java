@@ -1,4 +1,4 @@
-/** A job with a hundred nodes, and one whose tasks keep failing. */
+/** Measures what up to a hundred nodes cost their coordinator, and its mailbox under overload. */
 @NullMarked
 package org.estafette.bench.nodes;
 

@@ -1,11 +1,12 @@
 package org.estafette.bench.rewards;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import org.estafette.bench.Benchmarks;
+import org.estafette.bench.finetune.Results;
 import org.estafette.bench.finetune.Rows;
+import org.estafette.bench.finetune.Tables;
 import org.estafette.bench.finetune.Workspace;
 
 /**
@@ -19,25 +20,25 @@ import org.estafette.bench.finetune.Workspace;
 public final class RewardsBench {
   private RewardsBench() {}
 
-  /** Runs the benchmark. */
   public static void main(String[] args) throws IOException, InterruptedException {
     Map<String, String> options = Workspace.options("rewards", 12);
     options.put("--answer-tokens", "19");
     Benchmarks.parse(args, options);
     Workspace workspace = new Workspace(options);
     TaskRows rows = new TaskRows(workspace, Objects.requireNonNull(options.get("--answer-tokens")));
-    Path chart =
-        Path.of(Objects.requireNonNull(options.get("--out")).replaceFirst("(\\.json)?$", ".html"));
-    Rows.measure(
-        "rewards",
-        options,
-        workspace,
-        rows.rows(),
-        rows,
-        results -> {
-          RewardsReport report = new RewardsReport(results);
-          report.print();
-          report.draw(String.valueOf(workspace.data().getFileName()), chart);
-        });
+    Rows.measure("rewards", options, workspace, rows.rows(), rows, RewardsBench::print);
+  }
+
+  private static void print(Results results) {
+    Tables.head("", "answers", "right", "start to exit", "peak memory");
+    for (String row : results.with(TaskRows.SHARE)) {
+      Tables.line(
+          row,
+          Tables.cell("%.0f", results.get(row, TaskRows.ANSWERS)),
+          Tables.cell("%.1f %%", 100 * results.get(row, TaskRows.SHARE)),
+          Tables.cell("%.0f s", results.get(row, Results.SECONDS)),
+          Tables.gigabytes(results.get(row, Results.PEAK)));
+    }
+    System.out.println();
   }
 }

@@ -20,9 +20,6 @@ import org.estafette.training.config.ConfigReader;
 /**
  * GRPO with LoRA and the reward "exact", timed from start to exit.
  *
- * <p>The time until TRL's share is that of the shortest run that reaches it. Shares and times count
- * as not measured unless TRL has beaten the untrained model by 5 points.
- *
  * <p>TRL takes {@code --steps} steps of 16 answers at a constant rate of 1e-4, with our rank and
  * alpha. It neither recomputes nor validates. Each engine has its defaults.
  */
@@ -73,8 +70,6 @@ final class TaskRows implements Rows.Judge {
       for (int seed : List.of(1, 2, 3)) {
         rows.put(engine + "-" + seed, row -> ours(row, engine, answers, seed));
       }
-      rows.put(engine + "-half", row -> ours(row, engine, answers / 2, 1));
-      rows.put(engine + "-double", row -> ours(row, engine, answers * 2, 1));
     }
     return rows;
   }

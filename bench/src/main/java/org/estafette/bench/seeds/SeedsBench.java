@@ -50,8 +50,6 @@ public final class SeedsBench {
       Map<String, Object> report = Benchmarks.report("seeds");
       report.put("tasks", tasks);
       Benchmarks.write(out, report);
-      Files.writeString(
-          Path.of(out.toString().replaceFirst("(\\.json)?$", ".svg")), SeedsChart.of(tasks));
     }
   }
 

@@ -22,7 +22,6 @@ final class CpuUse {
   private long processBefore;
   private final Map<String, Double> processors = new LinkedHashMap<>();
 
-  /** Starts counting. */
   void begin() {
     before = now();
     processBefore = PROCESS.getProcessCpuTime();

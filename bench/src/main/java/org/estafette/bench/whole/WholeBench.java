@@ -113,7 +113,6 @@ public final class WholeBench implements Callable<Integer> {
 
   private WholeBench() {}
 
-  /** Runs the benchmark and writes its results. */
   public static void main(String[] args) {
     System.exit(new CommandLine(new WholeBench()).execute(args));
   }

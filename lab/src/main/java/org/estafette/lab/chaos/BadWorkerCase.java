@@ -33,7 +33,6 @@ import org.estafette.memory.Precision;
  * @param adam whether the workers use AdamW, and not SGD
  * @param steps of a round
  * @param sharesSteps whether the workers share one shard, as in a run by epochs
- * @param badSlot the bad worker
  * @param badSpeed its speed; the others have about 1
  */
 public record BadWorkerCase(
@@ -47,7 +46,6 @@ public record BadWorkerCase(
     boolean sharesSteps,
     int badSlot,
     double badSpeed) {
-  /** The numbers of workers. */
   public static final List<Integer> WORKERS = List.of(2, 3, 8);
 
   /** From a worker that does nothing to one whose numbers overflow. */
@@ -110,7 +108,6 @@ public record BadWorkerCase(
     return new WarmupCosine(BUDGET, 0.03 * BUDGET, peak, 0.1 * peak);
   }
 
-  /** The server of a run with that many workers. */
   Server server(int present) {
     ServerPlan plan =
         new ServerPlan(

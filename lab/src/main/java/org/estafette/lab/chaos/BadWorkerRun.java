@@ -30,7 +30,6 @@ public final class BadWorkerRun {
   /** Virtual seconds; the slowest worker alone would need a fifth of them. */
   private static final double HORIZON = 20_000;
 
-  /** How a run with a bad worker has ended. */
   public enum Ending {
     /** With a loss close to that of the run without it. */
     UNHARMED,
@@ -66,7 +65,6 @@ public final class BadWorkerRun {
     this.bad = PeerId.worker(run.badSlot());
   }
 
-  /** Runs the case of that seed. */
   public static Result of(long seed) {
     return new BadWorkerRun(BadWorkerCase.of(seed)).result();
   }

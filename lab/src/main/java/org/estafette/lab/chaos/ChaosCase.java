@@ -35,14 +35,11 @@ import org.estafette.simulation.SimulationPlan;
 /**
  * A small run with a server, whose settings and faults are all derived from a seed.
  *
- * @param seed identifies the case
- * @param workers number of workers
  * @param synchronous whether the server closes rounds
  * @param timeout seconds after which a worker retransmits
  * @param grace window of an asynchronous server
  * @param secondsPerUpdate time that the server takes for an update
  * @param saveEvery seconds between two saved states
- * @param faults the faults to inject
  * @param overlap whether workers keep training while their pushes are in flight
  * @param codec codec of pushes and answers, with error feedback; empty for none
  * @param task what the workers learn
@@ -110,7 +107,6 @@ record ChaosCase(
     return with(drawn, task);
   }
 
-  /** The same faults in a run with rewards. */
   ChaosCase withRewards() {
     return with(codec, Task.REWARDS);
   }

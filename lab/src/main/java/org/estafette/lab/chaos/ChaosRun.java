@@ -66,7 +66,6 @@ public final class ChaosRun {
     return of(ChaosCase.of(seed).encoded().withRewards());
   }
 
-  /** Runs a case. */
   static Verdict of(ChaosCase run) {
     return of(run, UnaryOperator.identity());
   }

@@ -22,9 +22,7 @@ import org.estafette.simulation.SimulationPlan;
  * A small run without a server, whose method, graph, settings and faults are all derived from a
  * seed.
  *
- * @param seed identifies the case
  * @param kind which method, at which pace
- * @param graph the communication graph
  * @param request the workers' rounds, timeout and method options
  * @param network links, losses, joins, faults
  */

@@ -65,7 +65,6 @@ public final class PeerChaosRun {
     this.mutation = mutation;
   }
 
-  /** Runs the case of that seed. */
   public static Verdict of(long seed) {
     return of(PeerChaosCase.of(seed), Mutation.NOTHING);
   }

@@ -28,11 +28,8 @@ import org.estafette.topology.advice.GraphRequirements;
 /**
  * A method without a server, with the settings under which it is tested with random faults.
  *
- * @param name for display
  * @param provider creates its workers
  * @param pace one of the paces that the method supports
- * @param options of the method
- * @param graphs the graphs that it runs on
  * @param invariant what it maintains across all workers despite faults
  */
 record PeerScenario(

@@ -33,7 +33,6 @@ record RandomFaultPlans(
     }
   }
 
-  /** Generates the plan for a seed. */
   public FaultPlan plan(long seed) {
     long key = CounterRandom.key(seed, 0xFA);
     List<FaultPlan.Timed> faults = new ArrayList<>();

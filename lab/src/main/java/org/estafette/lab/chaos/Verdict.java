@@ -10,7 +10,6 @@ import org.estafette.memory.VectorPool;
 /**
  * The outcome of a small run under random faults.
  *
- * @param seed identifies the run
  * @param kind method and pace; empty with a server
  * @param finished whether the run used up its budget
  * @param faults number of faults, apart from messages lost or duplicated at random

@@ -50,7 +50,6 @@ import picocli.CommandLine.Option;
 public final class SoakCommand implements Callable<Integer>, CommandProvider {
   private static final long LINE_NANOS = 2_000_000_000L;
 
-  /** Kinds of runs. */
   enum Kind {
     server,
     peers,

@@ -22,7 +22,6 @@ public final class Columns<R> {
     return this;
   }
 
-  /** The table of these columns. */
   public Table table(String name, String title) {
     return new Table(name, title, heads, rows.stream().map(this::cellsOf).toList());
   }

@@ -57,7 +57,6 @@ public final class DiagonalQuadratics implements ReferenceTrainer.Objective {
         new double[][] {curvatures.clone()}, new double[1][curvatures.length]);
   }
 
-  /** Mean loss over the workers. */
   public double loss(Float64Vector x) {
     Float64Vector unused = Float64Vector.zeros(x.length());
     double loss = 0;

@@ -3,15 +3,8 @@ package org.estafette.lab.experiment;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * What an experiment found.
- *
- * @param claims what was claimed, and what was measured
- * @param tables numbers
- * @param figures curves
- */
+/** What an experiment found. */
 public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figure> figures) {
-  /** Copies the lists. */
   public ExperimentResult {
     claims = List.copyOf(claims);
     tables = List.copyOf(tables);
@@ -23,7 +16,6 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
     return String.format(Locale.ROOT, format, values);
   }
 
-  /** Whether every claim holds. */
   public boolean hold() {
     return claims.stream().allMatch(Claim::holds);
   }
@@ -38,18 +30,16 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
    *
    * @param text what is claimed, with its margin
    * @param measured what was seen
-   * @param holds whether it is within the margin
    * @param published false for a goal of our own
    */
   public record Claim(String text, String measured, boolean holds, boolean published) {
-    /** A published claim. */
     public Claim(String text, String measured, boolean holds) {
       this(text, measured, holds, true);
     }
 
     /** As {@link #of}, for a goal of our own. */
     public static Claim ofGoal(String text, boolean met, String measured, Object... values) {
-      return new Claim(text, String.format(Locale.ROOT, measured, values), met, false);
+      return new Claim(text, ExperimentResult.text(measured, values), met, false);
     }
 
     /** In one word, for users. */
@@ -57,13 +47,9 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
       return holds ? "holds" : published ? "FAILS" : "missed";
     }
 
-    /**
-     * A claim whose measurement is formatted as by {@link String#format}, in English.
-     *
-     * @param holds whether it is within the margin
-     */
+    /** A claim whose measurement is formatted as by {@link String#format}, in English. */
     public static Claim of(String text, boolean holds, String measured, Object... values) {
-      return new Claim(text, String.format(Locale.ROOT, measured, values), holds);
+      return new Claim(text, ExperimentResult.text(measured, values), holds);
     }
   }
 
@@ -72,7 +58,6 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
    *
    * @param name file name without extension
    * @param title what it shows, with units
-   * @param columns column headers
    * @param rows cells: texts and numbers; NaN if there is none
    */
   public record Table(String name, String title, List<String> columns, List<List<Object>> rows) {
@@ -87,12 +72,7 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
       for (List<Object> row : rows) {
         if (row.size() != columns.size()) {
           throw new IllegalArgumentException(
-              String.format(
-                  Locale.ROOT,
-                  "table %s: row of %d cells (expected %d)",
-                  name,
-                  row.size(),
-                  columns.size()));
+              text("table %s: row of %d cells (expected %d)", name, row.size(), columns.size()));
         }
       }
     }
@@ -101,16 +81,11 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
   /**
    * Curves over one axis.
    *
-   * @param title what it shows
    * @param x what the horizontal axis is
    * @param y what the vertical axis is
-   * @param logX whether x is logarithmic
-   * @param logY whether y is logarithmic
-   * @param series the curves
    */
   public record Figure(
       String title, String x, String y, boolean logX, boolean logY, List<Series> series) {
-    /** Copies the list. */
     public Figure {
       series = List.copyOf(series);
     }
@@ -134,12 +109,7 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
       y = List.copyOf(y);
       if (x.size() != y.size()) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
-                "series %s: %d points x, %d points y (expected equal)",
-                name,
-                x.size(),
-                y.size()));
+            text("series %s: %d points x, %d points y (expected equal)", name, x.size(), y.size()));
       }
     }
   }

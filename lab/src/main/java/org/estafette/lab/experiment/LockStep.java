@@ -88,7 +88,6 @@ public final class LockStep implements AutoCloseable {
     deliver();
   }
 
-  /** One round of all workers. */
   public void round() {
     for (Worker worker : workers) {
       Lease delta = pool.lease();
@@ -100,7 +99,6 @@ public final class LockStep implements AutoCloseable {
     rounds++;
   }
 
-  /** So many rounds. */
   public void rounds(int count) {
     for (int t = 0; t < count; t++) {
       round();
@@ -123,7 +121,6 @@ public final class LockStep implements AutoCloseable {
     } while (!sent.isEmpty() || workers.stream().anyMatch(worker -> worker.timer != null));
   }
 
-  /** The number of workers, n. */
   public int workers() {
     return workers.size();
   }

@@ -32,7 +32,6 @@ import org.estafette.topology.TopologyOptions;
  * A method on a graph, in rounds, on tasks of ten parameters.
  *
  * @param name display name of method and graph
- * @param graph the communication graph
  * @param correction κ: how much slower than SGD the method moves at the same learning rate; 1
  *     except for relayed models
  * @param methods creates one instance of the method per worker
@@ -147,7 +146,6 @@ record MethodVariant(
         gossip("hypercube", n));
   }
 
-  /** The variants compared under message loss. */
   static List<MethodVariant> losing(int n) {
     return List.of(
         relayed(HOLD, "chain", n, Fill.HOLD),

@@ -27,9 +27,7 @@ import org.estafette.simulation.StepTime;
  * constant rate, from x = 0.
  *
  * @param task provides one function per slot
- * @param graph the communication graph
  * @param plan number of rounds and timeouts
- * @param rate learning rate
  * @param secondsPerStep of each slot
  */
 record QuadraticPeers(
@@ -39,7 +37,6 @@ record QuadraticPeers(
     double rate,
     List<Double> secondsPerStep) {
 
-  /** Creates one worker's instance of a method. */
   @FunctionalInterface
   interface Method {
     PeerAlgorithm make(long length, Precision precision);
@@ -57,7 +54,6 @@ record QuadraticPeers(
         });
   }
 
-  /** Workers of AD-PSGD. */
   PeerSimulator pairwise(SimulationPlan simulation, long seed) {
     return simulator(simulation, (incarnation, x) -> PairwiseWorker.starting(plan, graph, x, seed));
   }

@@ -46,7 +46,6 @@ import org.estafette.topology.RelayTree;
  * last quarter. Accuracy is that of the workers' own models, averaged, and of the worst one.
  */
 public final class RelayCifar implements Experiment {
-  /** Where images come from. */
   @FunctionalInterface
   public interface ImageSource {
     /** The images, split into that many shards. */
@@ -76,7 +75,6 @@ public final class RelayCifar implements Experiment {
    * A method on its graph.
    *
    * @param main whether the claims are about it
-   * @param rate learning rate
    */
   private record Variant(
       String name,
@@ -98,7 +96,6 @@ public final class RelayCifar implements Experiment {
     }
   }
 
-  /** The result of a run at one α. */
   private record Measurement(
       String method, double alpha, double mean, double worst, double loss, Series curve) {}
 
@@ -115,7 +112,6 @@ public final class RelayCifar implements Experiment {
   /**
    * The experiment on these images.
    *
-   * @param device trains
    * @param source description of the images
    */
   public RelayCifar(Device device, ImageSource images, String source) {
@@ -164,7 +160,6 @@ public final class RelayCifar implements Experiment {
     return new ExperimentResult(claims(all), List.of(table(all, size)), List.of(figure(all)));
   }
 
-  /** The variants compared on images. */
   private static List<Variant> compared(int n) {
     Graph tree = MethodVariant.topology("binary-tree", n);
     GraphView ring = MethodVariant.gossiping(MethodVariant.topology("ring", n));

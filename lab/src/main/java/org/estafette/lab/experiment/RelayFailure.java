@@ -35,7 +35,6 @@ public final class RelayFailure implements Experiment {
   private static final double DETECTION_SECONDS = 10;
   private static final double LATENCY = 0.01;
 
-  /** The curves of a run and their final values. */
   private record Measurement(
       String name,
       Series error,

@@ -79,13 +79,11 @@ public final class Rounds {
     return x;
   }
 
-  /** Gives each worker its sender. */
   public Rounds through(IntFunction<? extends Sender> sender) {
     senders = IntStream.range(0, workers.size()).mapToObj(sender).toList();
     return this;
   }
 
-  /** A round of all workers. */
   public void round(int localSteps) {
     round(localSteps, IntStream.range(0, workers.size()));
   }

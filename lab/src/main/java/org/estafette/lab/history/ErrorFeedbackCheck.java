@@ -204,7 +204,6 @@ public final class ErrorFeedbackCheck {
   private static final class Counting extends ForwardingWorker {
     private final Account account;
 
-    /** Number of pushes checked. */
     private long pushes;
 
     Counting(ServerWorker worker, Account account) {

@@ -20,7 +20,6 @@ import org.hipparchus.util.MathArrays;
  * @param mu μ, smallest singular value
  * @param smoothness L, largest singular value
  * @param distance r₀ = ‖x* − 0‖
- * @param seed the random seed
  */
 public record QuadraticsSpec(
     int workers,
@@ -58,7 +57,6 @@ public record QuadraticsSpec(
     return new QuadraticsSpec(workers, 10, zeta2, 0.5, 1, 1, seed);
   }
 
-  /** The instance. */
   public RandomQuadratics generate() {
     int d = dimension;
     double[] optimum = normal(CounterRandom.stream(CounterRandom.key(seed, 1)), d);

@@ -31,7 +31,6 @@ final class CrowdSpeedup implements Experiment {
   private static final int SEEDS = 3;
   private static final double LEAST_SPEEDUP = 0.95;
 
-  /** A crowd that trains with a method. */
   private record Row(Crowd crowd, String method) {
     @Override
     public String toString() {

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The published experiments that can be reproduced. */
 public final class Experiments {
-  /** Creates an experiment that runs on the user's data. */
   @FunctionalInterface
   private interface DataLoader {
     Experiment load(Path data, ReadProgress progress) throws UnreadableDataException;
@@ -95,9 +94,9 @@ public final class Experiments {
               "The speedup of four workers for the GPT of conf/shakespeare.conf; takes much"
                   + " longer."),
           onText(CrowdSpeedup::new),
-          onText(LinkSpeedup::new),
-          onText(LinkMethods::new),
-          onText(Ladder::new),
+          onText(LinkSpeedup::on),
+          onText(LinkMethods::on),
+          onText(Ladder::on),
           inFile(
               "compression",
               Compression::ofAll,
@@ -115,7 +114,6 @@ public final class Experiments {
     return ALL.stream().map(Entry::experiment).toList();
   }
 
-  /** The names of all experiments, separated by commas. */
   public static String names() {
     return names(ALL.stream());
   }

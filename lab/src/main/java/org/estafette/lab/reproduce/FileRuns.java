@@ -113,7 +113,7 @@ final class FileRuns {
     return Request.of(ConfigReader.set(own)).withFile(shared).resolve().with(READING);
   }
 
-  /** Those that have run, in the order of the file. */
+  /** The cells that have run, in the order of the file. */
   List<String> cells() {
     return List.copyOf(done.keySet());
   }

@@ -1,6 +1,5 @@
 package org.estafette.lab.reproduce;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -11,43 +10,27 @@ import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.estafette.lab.experiment.Experiment;
+import org.estafette.lab.experiment.Experiment.Effort;
+import org.estafette.lab.experiment.Experiment.Progress;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Table;
-import org.jspecify.annotations.Nullable;
 
 /** Our default against the published methods for poor links, each with tuned settings. */
-final class LinkMethods implements LongExperiment {
-  private final String text;
-  private final @Nullable Path folder;
+final class LinkMethods {
+  private LinkMethods() {}
 
-  LinkMethods(String text) {
-    this(text, null);
+  static Experiment on(String text) {
+    return new LinkExperiment(
+        "link-methods",
+        "On poor links, the default reaches a loss at least as soon as delayed Nesterov,"
+            + " SparseLoCo, Streaming DiLoCo and HeLoCo, each tuned.",
+        text,
+        null,
+        LinkMethods::measure);
   }
 
-  private LinkMethods(String text, @Nullable Path folder) {
-    this.text = text;
-    this.folder = folder;
-  }
-
-  @Override
-  public Experiment keepingRunsIn(Path other) {
-    return new LinkMethods(text, other);
-  }
-
-  @Override
-  public String name() {
-    return "link-methods";
-  }
-
-  @Override
-  public String about() {
-    return "On poor links, the default reaches a loss at least as soon as delayed Nesterov,"
-        + " SparseLoCo, Streaming DiLoCo and HeLoCo, each tuned.";
-  }
-
-  @Override
-  public ExperimentResult run(Effort effort, Progress progress) {
+  private static ExperimentResult measure(LinkRuns runs, Effort effort, Progress progress) {
     List<PublishedMethod> methods =
         Stream.of(PublishedMethod.values()).filter(m -> m != PublishedMethod.DILOCO).toList();
     List<Claim> claims = new ArrayList<>();
@@ -59,36 +42,32 @@ final class LinkMethods implements LongExperiment {
                 Stream.of(LinkCase.Line.GIGABIT, LinkCase.Line.OFFICE)
                     .map(line -> new LinkCase(crowd, line, work)))
             .toList();
-    try (LinkRuns runs = new LinkRuns(text, effort, progress, folder)) {
-      LoneMachine alone = LoneMachine.tuned(runs, work);
-      for (LinkCase links : effort.quick() ? cases.subList(0, 1) : cases) {
-        Map<PublishedMethod, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
-        methods.forEach(method ->
-            started.put(
-                method,
-                runs.measure(links, () -> method.tune(links, runs, alone), alone, runs.seeds())));
-        LinkRuns.Speedups ours =
-            VirtualRun.await(runs.measure(links, Map::of, alone, runs.seeds()));
-        progress.line(links + ", the default: " + ours);
-        rows.add(List.of(links.toString(), "the default", ours.mean(), ours.toString(), ""));
-        started.forEach((method, future) -> {
-          LinkRuns.Speedups theirs = VirtualRun.await(future);
-          String tuned = method.describe(links, theirs.settings());
-          progress.line(links + ", " + method.title + ": " + theirs + " with " + tuned);
-          rows.add(
-              List.of(links.toString(), method.title, theirs.mean(), theirs.toString(), tuned));
-        });
-        PublishedMethod best =
-            Collections.max(methods, Comparator.comparingDouble(m -> mean(started, m)));
-        claims.add(
-            Claim.ofGoal(
-                links + ": the default is at least as soon as each published method",
-                ours.mean() >= mean(started, best),
-                "%.2f against %.2f for %s",
-                ours.mean(),
-                mean(started, best),
-                best.title));
-      }
+    LoneMachine alone = LoneMachine.tuned(runs, work);
+    for (LinkCase links : effort.quick() ? cases.subList(0, 1) : cases) {
+      Map<PublishedMethod, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
+      methods.forEach(method ->
+          started.put(
+              method,
+              runs.measure(links, () -> method.tune(links, runs, alone), alone, runs.seeds())));
+      LinkRuns.Speedups ours = VirtualRun.await(runs.measure(links, Map::of, alone, runs.seeds()));
+      progress.line(links + ", the default: " + ours);
+      rows.add(List.of(links.toString(), "the default", ours.mean(), ours.toString(), ""));
+      started.forEach((method, future) -> {
+        LinkRuns.Speedups theirs = VirtualRun.await(future);
+        String tuned = method.describe(links, theirs.settings());
+        progress.line(links + ", " + method.title + ": " + theirs + " with " + tuned);
+        rows.add(List.of(links.toString(), method.title, theirs.mean(), theirs.toString(), tuned));
+      });
+      PublishedMethod best =
+          Collections.max(methods, Comparator.comparingDouble(m -> mean(started, m)));
+      claims.add(
+          Claim.ofGoal(
+              links + ": the default is at least as soon as each published method",
+              ours.mean() >= mean(started, best),
+              "%.2f against %.2f for %s",
+              ours.mean(),
+              mean(started, best),
+              best.title));
     }
     Table table =
         new Table(

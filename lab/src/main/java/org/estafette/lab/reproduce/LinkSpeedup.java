@@ -1,6 +1,5 @@
 package org.estafette.lab.reproduce;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,9 +11,9 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import org.estafette.Progress;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.Experiment.Effort;
+import org.estafette.lab.experiment.Experiment.Progress;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
@@ -24,7 +23,7 @@ import org.estafette.lab.reproduce.LinkCase.Line;
 import org.jspecify.annotations.Nullable;
 
 /** The speedup of unequal machines by the bandwidth of their lines. */
-final class LinkSpeedup implements LongExperiment {
+final class LinkSpeedup {
 
   private static final double LEAST_SPEEDUP = 0.95;
   private static final double MOST_ERROR = 0.03;
@@ -84,68 +83,48 @@ final class LinkSpeedup implements LongExperiment {
     }
   }
 
-  private final String text;
-  private final @Nullable Path folder;
+  private LinkSpeedup() {}
 
-  LinkSpeedup(String text) {
-    this(text, null);
+  static Experiment on(String text) {
+    return new LinkExperiment(
+        "links",
+        "How much sooner unequal machines with one line each reach a loss than the fastest"
+            + " alone.",
+        text,
+        null,
+        LinkSpeedup::measure);
   }
 
-  private LinkSpeedup(String text, @Nullable Path folder) {
-    this.text = text;
-    this.folder = folder;
-  }
-
-  @Override
-  public Experiment keepingRunsIn(Path other) {
-    return new LinkSpeedup(text, other);
-  }
-
-  @Override
-  public String name() {
-    return "links";
-  }
-
-  @Override
-  public String about() {
-    return "How much sooner unequal machines with one line each reach a loss than the fastest"
-        + " alone.";
-  }
-
-  @Override
-  public ExperimentResult run(Effort effort, Progress progress) {
+  private static ExperimentResult measure(LinkRuns runs, Effort effort, Progress progress) {
     Workload usual = effort.quick() ? Workload.tiny(250) : Workload.usual(2000);
     Map<Row, LinkRuns.Speedups> results = new LinkedHashMap<>();
     List<Claim> claims = new ArrayList<>();
-    try (LinkRuns runs = new LinkRuns(text, effort, progress, folder)) {
-      LoneMachine tuned = LoneMachine.tuned(runs, usual);
-      Map<Row, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
-      for (Row row : effort.quick() ? quickRows(usual) : rows(usual)) {
-        LinkCase links = row.links();
-        LoneMachine alone =
-            row.way() == Way.SHORT ? LoneMachine.untuned(runs, links.work()) : tuned;
+    LoneMachine tuned = LoneMachine.tuned(runs, usual);
+    Map<Row, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
+    for (Row row : effort.quick() ? quickRows(usual) : rows(usual)) {
+      LinkCase links = row.links();
+      LoneMachine alone = row.way() == Way.SHORT ? LoneMachine.untuned(runs, links.work()) : tuned;
 
-        started.put(
-            row,
-            runs.measure(
-                links, () -> row.way().settings(links, runs, alone), alone, seeds(links, runs)));
-      }
-      started.forEach((row, future) -> results.put(row, VirtualRun.await(future)));
-      claims.add(neverWorse(results));
-      claims.add(fasterIsNeverSlower(results));
-      if (!effort.quick()) {
-        goals(usual)
-            .forEach((row, goal) -> {
-              double mean = mean(results, row);
-              claims.add(Claim.ofGoal(row + ": " + goal, mean >= goal, "%.2f", mean));
-            });
-        claims.add(twiceEqualWork(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), results));
-        double error = tuned.error(runs.seeds());
-        claims.add(
-            Claim.ofGoal(
-                "interpolating the lone machine's time errs by less than 3 %",
-                error < MOST_ERROR, "at most %.1f %%", 100 * error));
-      }
+      started.put(
+          row,
+          runs.measure(
+              links, () -> row.way().settings(links, runs, alone), alone, seeds(links, runs)));
+    }
+    started.forEach((row, future) -> results.put(row, VirtualRun.await(future)));
+    claims.add(neverWorse(results));
+    claims.add(fasterIsNeverSlower(results));
+    if (!effort.quick()) {
+      goals(usual)
+          .forEach((row, goal) -> {
+            double mean = mean(results, row);
+            claims.add(Claim.ofGoal(row + ": " + goal, mean >= goal, "%.2f", mean));
+          });
+      claims.add(twiceEqualWork(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), results));
+      double error = tuned.error(runs.seeds());
+      claims.add(
+          Claim.ofGoal(
+              "interpolating the lone machine's time errs by less than 3 %",
+              error < MOST_ERROR, "at most %.1f %%", 100 * error));
     }
     return new ExperimentResult(claims, List.of(table(results)), List.of(figure(usual, results)));
   }

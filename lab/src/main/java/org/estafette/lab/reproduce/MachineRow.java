@@ -31,7 +31,7 @@ enum MachineRow {
 
   /**
    * For each parameter of a push or an answer: about two passes over it, to subtract and check, or
-   * to apply and load. A copy takes 0.4 ns on one core (bench/results/quantize.json).
+   * to apply and load. A copy takes 0.4 ns on one core.
    */
   private static final double COPY_SECONDS = 1e-9;
 
@@ -51,7 +51,7 @@ enum MachineRow {
 
   private final String title;
 
-  /** Of the machines that join; the first has 1. */
+  /** The speeds of the machines that join; the first machine has speed 1. */
   @SuppressWarnings("ImmutableEnumChecker")
   private final List<Double> speeds;
 
@@ -101,7 +101,7 @@ enum MachineRow {
     };
   }
 
-  /** Of the first machine. */
+  /** The seconds of a step on the first machine. */
   double stepSeconds() {
     return hardware().stepSeconds();
   }
@@ -121,7 +121,6 @@ enum MachineRow {
     };
   }
 
-  /** The settings that simulate the first machine alone. */
   Map<String, String> alone() {
     return Map.of(
         "workers.step-seconds",

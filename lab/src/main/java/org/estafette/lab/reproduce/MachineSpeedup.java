@@ -39,7 +39,6 @@ public final class MachineSpeedup implements Experiment {
   private static final List<MachineRow> ROWS =
       List.copyOf(EnumSet.range(MachineRow.TWO, MachineRow.LEAVES));
 
-  /** Plans a run as {@code train} does. */
   @FunctionalInterface
   public interface Planner {
     /** The parts of the run with these options of {@code train}. */

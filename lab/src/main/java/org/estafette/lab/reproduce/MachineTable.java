@@ -38,7 +38,7 @@ final class MachineTable {
       return trials.stream().map(Result::gain).toList();
     }
 
-    /** Empty if they were not asked for. */
+    /** The bounds; empty if they were not asked for. */
     List<Gain> bounds() {
       return trials.stream().map(Result::bound).filter(Objects::nonNull).toList();
     }

@@ -57,7 +57,6 @@ final class MachineTrial {
     this.usual = runs.ofSteps(steps, seed);
   }
 
-  /** Makes the runs, and waits for them. */
   Result measure(boolean withBound) {
     FineTunePlan invited = runs.invited(seed, "--tokens=" + usual.tokens());
     CompletableFuture<FineTuneOutcome> begun =

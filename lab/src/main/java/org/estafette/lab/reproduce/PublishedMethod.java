@@ -201,7 +201,7 @@ enum PublishedMethod {
     return best;
   }
 
-  /** Those of the settings that were searched for. */
+  /** Describes the settings that the search has tuned. */
   String describe(LinkCase links, Map<String, String> settings) {
     return axes(links).stream()
         .map(axis -> axis.key() + " " + settings.get(axis.key()))

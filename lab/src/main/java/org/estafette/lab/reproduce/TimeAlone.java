@@ -26,7 +26,6 @@ record TimeAlone(double seconds, Limit limit, boolean overfits) {
     AT_MOST
   }
 
-  /** The end of a run. */
   record End(double seconds, double loss) {}
 
   /**

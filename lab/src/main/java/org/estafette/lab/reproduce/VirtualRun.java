@@ -23,7 +23,6 @@ import org.estafette.training.simulation.SimulatedRun;
  * The result of a configured run in virtual time.
  *
  * @param loss on validation data at the end
- * @param seconds it took
  * @param bytesPerToken between workers and server, both ways; NaN without a server
  * @param curve loss by time
  * @param trainingLosses of each push
@@ -40,7 +39,6 @@ record VirtualRun(
     return of(name, ConfigReader.read(null, settings));
   }
 
-  /** The same for a whole configuration. */
   static VirtualRun of(String name, RunConfig config) throws UnreadableDataException {
     List<Double> seconds = new ArrayList<>();
     List<Double> losses = new ArrayList<>();
@@ -72,7 +70,6 @@ record VirtualRun(
     }
   }
 
-  /** Waits for what another thread computes. */
   static <T> T await(Future<T> run) {
     try {
       return run.get();

@@ -37,7 +37,6 @@ record Workload(int layers, int width, int context, int batch, int steps, double
     return new Workload(1, Crowd.WIDTH, 32, 4, steps, SHORT_STEP);
   }
 
-  /** The same model for another length. */
   Workload withSteps(int other) {
     return new Workload(layers, width, context, batch, other, stepSeconds);
   }

@@ -164,12 +164,10 @@ final class DisturbanceRunner {
     return id;
   }
 
-  /** Applied disturbances by kind. */
   TreeMap<String, Integer> done() {
     return done;
   }
 
-  /** Number of applied disturbances. */
   int total() {
     return done.values().stream().mapToInt(Integer::intValue).sum();
   }

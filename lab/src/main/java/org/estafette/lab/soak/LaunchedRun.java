@@ -22,7 +22,6 @@ final class LaunchedRun implements AutoCloseable {
    * Starts the process.
    *
    * @param command of this program, up to the arguments for Estafette itself
-   * @param folder of the run
    * @param output file for what it prints
    */
   LaunchedRun(List<String> command, List<String> options, Path folder, Path output)
@@ -52,7 +51,6 @@ final class LaunchedRun implements AutoCloseable {
     return process.waitFor(seconds, TimeUnit.SECONDS) ? (Integer) process.exitValue() : null;
   }
 
-  /** The run's summary. */
   JsonNode summary() throws IOException {
     Path summary = folder.resolve("summary.json");
     if (!Files.isRegularFile(summary)) {

@@ -33,7 +33,6 @@ final class LeftoverCheck {
   /**
    * What the run has left behind, as text; empty if nothing.
    *
-   * @param processes of the run
    * @param run its number in hexadecimal, which is part of the names of its shared memory; empty if
    *     unknown
    */

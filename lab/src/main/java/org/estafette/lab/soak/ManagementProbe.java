@@ -37,9 +37,6 @@ final class ManagementProbe implements AutoCloseable {
    */
   record Location(String url, long pid, String token) {}
 
-  /**
-   * @param folder of the run
-   */
   ManagementProbe(Path folder) {
     this.file = folder.resolve("management.json");
   }
@@ -91,7 +88,6 @@ final class ManagementProbe implements AutoCloseable {
   /**
    * The result of a command.
    *
-   * @param done whether it was successful
    * @param text status and body
    */
   record Answer(boolean done, String text) {}

@@ -28,11 +28,9 @@ public final class ProcessSoak {
    * The settings of the test.
    *
    * @param command of this program, up to the arguments for Estafette itself
-   * @param config the run's configuration
    * @param folder new folder for both runs and their output
    * @param minutes duration of the faults
    * @param meanBetween mean number of seconds between two faults
-   * @param workers of the run
    * @param seed of the disturbances
    * @param tolerance maximum relative difference in validation loss from the run without faults
    */
@@ -45,7 +43,6 @@ public final class ProcessSoak {
       int workers,
       long seed,
       double tolerance) {
-    /** Checks the values. */
     public Plan {
       command = List.copyOf(command);
       if (!(minutes > 0 && minutes <= 10_000) || !(meanBetween > 0)) {
@@ -69,7 +66,6 @@ public final class ProcessSoak {
     this.message = message;
   }
 
-  /** Runs both runs and compares them. */
   public SoakVerdict run() throws IOException, InterruptedException {
     Path folder = plan.folder().toAbsolutePath();
     Files.createDirectories(folder);

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seed of the disturbances
  * @param minutes duration of the faults
- * @param faults number of applied disturbances
- * @param byKind number of applied disturbances of each kind
  * @param metNobody disturbances whose target was missing at that moment
  * @param workerDeaths how many times each worker's process was killed
  * @param serverDeaths how many times the server's process was killed
@@ -64,12 +62,10 @@ public record SoakVerdict(
         List.copyOf(failures));
   }
 
-  /** Whether the test passed. */
   public boolean good() {
     return failures.isEmpty();
   }
 
-  /** The result as text. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(

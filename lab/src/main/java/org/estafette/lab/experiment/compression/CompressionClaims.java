@@ -7,7 +7,6 @@ import org.estafette.lab.experiment.MethodClaims;
 
 /** What is claimed of a compression method. */
 public interface CompressionClaims extends MethodClaims {
-  /** By the name of the method. */
   static Map<String, MethodClaims> all() {
     return Map.ofEntries(
         entry("BinGrad-b", new BinGradClaims()),

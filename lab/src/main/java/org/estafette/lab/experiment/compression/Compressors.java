@@ -11,10 +11,8 @@ public final class Compressors {
   /** Numbers in [0, 1) for random rounding. */
   @FunctionalInterface
   public interface Uniform {
-    /** The number for an element of a vector. */
     double at(long call, int element);
 
-    /** Independent random numbers. */
     static Uniform of(long key) {
       return (call, i) -> CounterRandom.uniform(CounterRandom.key(key, call), i);
     }
@@ -84,7 +82,6 @@ public final class Compressors {
   /** Which coordinates of a vector are sent. */
   @FunctionalInterface
   public interface Choice {
-    /** Whether an element of a vector is sent. */
     boolean sends(long call, int element);
   }
 

@@ -18,7 +18,6 @@ public record NoisyChannel(double power) {
   /** Normal random numbers. */
   @FunctionalInterface
   public interface Noise {
-    /** The noise on one number. */
     double at(int element);
   }
 

@@ -93,7 +93,6 @@ public final class StreamingFragments {
     local.axpy(1 - alpha, global.get(fragment));
   }
 
-  /** The global fragment. */
   public FlatVector global(int fragment) {
     return global.get(fragment);
   }

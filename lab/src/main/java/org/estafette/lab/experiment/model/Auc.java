@@ -23,7 +23,7 @@ final class Auc {
     return above / positives.length / negatives.length;
   }
 
-  /** Of a network's probabilities for two classes. */
+  /** The AUC of a network's probabilities for two classes. */
   static double of(ModularNetwork network, DeviceVector parameters, RowTable table) {
     Batch.Rows rows = new Batch.Rows(table.rows(), table.width(), table.features(), table.labels());
     float[] both = new float[2 * table.rows()];

@@ -35,7 +35,7 @@ record MixtureClients(RowDataset data, int rounds, int steps, double rate, long 
   private static final int BATCH = 32;
   static final int HELD_OUT = 4000;
 
-  /** The accuracy is the mean after this many last rounds. */
+  /** The accuracy is the mean over this many final rounds. */
   private static final int MEASURED = 5;
 
   /** That many training rows, divided among the clients. */

@@ -7,7 +7,6 @@ import org.estafette.lab.experiment.MethodClaims;
 
 /** What is claimed of a model, a loss, a data order, a data transform or a diagnostic. */
 public interface ModelClaims extends MethodClaims {
-  /** By the name of the method. */
   static Map<String, MethodClaims> all() {
     return Map.ofEntries(
         entry("dropout stability and connectivity", new ConnectivityClaims()),

@@ -109,7 +109,6 @@ final class ModnClaims implements ModelClaims {
     }
   }
 
-  /** FedAvg. */
   private static Server server(Float32Vector x, int sites) {
     ServerPlan plan =
         IdealCluster.plan(

@@ -80,7 +80,6 @@ final class BagsOfWords implements ReferenceTrainer.Objective {
     return margin > 0 ? Math.log1p(Math.exp(-margin)) : -margin + Math.log1p(Math.exp(margin));
   }
 
-  /** Mean loss over the rows of the held-out clients. */
   double loss(Float64Vector x) {
     Float64Vector unused = Float64Vector.zeros(x.length());
     double loss = 0;

@@ -69,7 +69,6 @@ final class LogisticClients implements ReferenceTrainer.Objective {
     return loss / n + RIDGE / 2 * norm;
   }
 
-  /** Mean loss over all clients. */
   double loss(Float64Vector x) {
     Float64Vector unused = Float64Vector.zeros(WIDTH);
     double loss = 0;

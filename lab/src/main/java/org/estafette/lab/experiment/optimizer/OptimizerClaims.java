@@ -7,7 +7,6 @@ import org.estafette.lab.experiment.MethodClaims;
 
 /** What is claimed of an optimizer, a schedule or a source of gradients. */
 public interface OptimizerClaims extends MethodClaims {
-  /** By the name of the method. */
   static Map<String, MethodClaims> all() {
     return Map.ofEntries(
         entry("EMA of the weights", new AveragingClaims()),

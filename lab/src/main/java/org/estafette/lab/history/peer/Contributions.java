@@ -25,7 +25,6 @@ final class Contributions {
     }
   }
 
-  /** A worker's next contribution. */
   void add(WorkerIncarnation who, FlatVector vector) {
     Name before = newest.get(who);
     Name next = new Name(who, before == null ? 0 : before.number() + 1);
@@ -37,7 +36,6 @@ final class Contributions {
     return newest.containsKey(who);
   }
 
-  /** A worker's newest contribution. */
   Name newest(WorkerIncarnation who) {
     Name name = newest.get(who);
     if (name == null) {
@@ -54,7 +52,6 @@ final class Contributions {
     return vector;
   }
 
-  /** Records the contributions in a message. */
   void put(MessageId messageId, Collection<Name> names) {
     byMessage.put(messageId, List.copyOf(names));
   }
@@ -64,14 +61,13 @@ final class Contributions {
     return byMessage.getOrDefault(messageId, List.of());
   }
 
-  /** Their sum. */
   FlatVector sum(Collection<Name> names, FlatVector template) {
     FlatVector sum = template.precision().zeros(template.length());
     names.forEach(name -> sum.axpy(1, vector(name)));
     return sum;
   }
 
-  /** The largest element of any of them. */
+  /** The largest element of any of these contributions. */
   double scale(Collection<Name> names) {
     double scale = 0;
     for (Name name : names) {
@@ -80,7 +76,6 @@ final class Contributions {
     return scale;
   }
 
-  /** Workers that contribute more than once. */
   static List<Integer> duplicates(Collection<Name> names) {
     Set<Integer> seen = new HashSet<>();
     List<Integer> duplicates = new ArrayList<>();

@@ -20,7 +20,6 @@ public final class PeerChecker {
   /**
    * What is known of the run besides its history.
    *
-   * @param invariant the invariant of its method
    * @param replicas creates a worker anew for the replay; null for no replay
    * @param stableFrom time from which relayed sums must be complete again after the last fault;
    *     infinite if never

@@ -10,10 +10,8 @@ interface PeerHistoryCheck {
 
   void accept(PeerHistoryEvent event);
 
-  /** Called after the last event. */
   default void end() {}
 
-  /** Findings that can compare vectors. */
   final class VectorFindings extends Findings {
 
     /** Checks that two vectors are equal up to rounding; NaN differs from everything. */
@@ -48,7 +46,6 @@ interface PeerHistoryCheck {
     }
   }
 
-  /** The largest absolute value. */
   static double largest(FlatVector v) {
     double largest = 0;
     for (long i = 0; i < v.length(); i++) {
@@ -57,7 +54,6 @@ interface PeerHistoryCheck {
     return largest;
   }
 
-  /** Describes the difference. */
   static String difference(long i, FlatVector seen, FlatVector expected) {
     return "element " + i + " is " + seen.get(i) + " (expected " + expected.get(i) + ")";
   }

@@ -15,12 +15,9 @@ import org.estafette.memory.FlatVector;
  * Vectors are snapshots. Times are seconds since the run began.
  */
 public sealed interface PeerHistoryEvent {
-  /** The time of the event. */
   double at();
 
-  /** An event that concerns one worker. */
   sealed interface OfWorker extends PeerHistoryEvent {
-    /** The worker and its incarnation. */
     WorkerIncarnation who();
   }
 
@@ -37,7 +34,6 @@ public sealed interface PeerHistoryEvent {
       boolean conflatable,
       FlatVector vector)
       implements PeerHistoryEvent {
-    /** The worker that sent it. */
     public WorkerIncarnation who() {
       return new WorkerIncarnation(header.sender(), header.incarnation());
     }
@@ -50,7 +46,6 @@ public sealed interface PeerHistoryEvent {
   /** The method begins from these parameters. */
   record Began(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
 
-  /** The method's graph. */
   record Wired(double at, WorkerIncarnation who, long generation, Neighbourhood around)
       implements OfWorker {}
 

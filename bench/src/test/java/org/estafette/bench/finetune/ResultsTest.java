@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class GoalsTest {
+class ResultsTest {
   @TempDir Path dir;
 
   private Results results(int steps) throws Exception {
@@ -24,31 +24,12 @@ class GoalsTest {
   }
 
   @Test
-  void shouldCompareWithThePeersFastestModeAlsoFromAnEarlierCall() throws Exception {
-    Results first = results(6);
-    put(first, "peft-float32", 100, 4000);
-    put(first, "peft-bfloat16", 200, 1000);
+  void shouldKeepTheRowsOfAnEarlierCallWithTheSameSettings() throws Exception {
+    put(results(6), "peft-float32", 100, 4000);
     Results second = results(6);
     put(second, "lora", 300, 800);
-    assertThat(new Goals(second).all())
-        .map(goal -> goal.what() + " " + goal.measured() + " " + goal.verdict())
-        .contains(
-            "lora: speed against peft-bfloat16 1.5 met",
-            "lora: memory against peft-bfloat16 0.8 missed",
-            "generate: speed against llama.cpp NaN not measured");
+    assertThat(second.with(Results.RATE)).containsExactly("peft-float32", "lora");
     assertThatThrownBy(() -> results(7)).hasMessageContaining("other settings");
-  }
-
-  @Test
-  void shouldCompareFloat32WithThePeersFastestWayToComputeIt() throws Exception {
-    Results results = results(6);
-    put(results, "peft-float32", 100, 1000);
-    put(results, "peft-onednn", 150, 1000);
-    put(results, "peft-bfloat16", 400, 1000);
-    put(results, "lora-float32", 180, 500);
-    assertThat(new Goals(results).all())
-        .map(goal -> goal.what() + " " + goal.measured())
-        .contains("lora-float32: speed against peft-onednn 1.2");
   }
 
   @Test
