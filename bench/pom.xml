@@ -13,7 +13,7 @@
       <groupId>org.estafette</groupId>
       <artifactId>estafette-actors</artifactId>
     </dependency>
-    <!-- Two benchmarks run its experiments and problems, and the architecture test reads it. -->
+    <!-- It brings the commands and extensions, and the architecture test reads it. -->
     <dependency>
       <groupId>org.estafette</groupId>
       <artifactId>estafette-lab</artifactId>

@@ -160,21 +160,32 @@ public final class SpeedupTables {
     return rows;
   }
 
+  /** The cases in which a rival has run. */
   private List<List<String>> methods() {
     List<String> methods =
         List.of(DEFAULT, PublishedMethod.STREAMING_DILOCO.title, PublishedMethod.DILOCO.title);
     List<List<String>> rows = new ArrayList<>();
     rows.add(Stream.concat(Stream.of("machines", "Mbit/s", "steps"), methods.stream()).toList());
     for (List<String> of : cases(DEFAULT)) {
-      rows.add(row(of, methods.stream().map(method -> ofMembers(of, method))));
+      if (methods.stream().skip(1).anyMatch(rival -> !ofMembers(of, rival).isEmpty())) {
+        rows.add(row(of, methods.stream().map(method -> ofMembers(of, method))));
+      }
     }
     return rows;
   }
 
   private List<List<String>> shortRuns() {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("machines", "Mbit/s", "steps", "against the same command alone"));
-    cases(SHORT).forEach(of -> rows.add(row(of, Stream.of(ofMembers(of, SHORT)))));
+    rows.add(List.of("machines", "steps", "1,000 Mbit/s", "100 Mbit/s", "20 up and 100 down"));
+    for (List<String> of : cases(SHORT)) {
+      if (of.get(1).equals(HOME)) {
+        List<String> row = new ArrayList<>(List.of(of.get(0), of.get(2)));
+        for (String line : List.of("1000", "100", HOME)) {
+          row.add(ofMembers(List.of(of.get(0), line, of.get(2)), SHORT));
+        }
+        rows.add(row);
+      }
+    }
     return rows;
   }
 
