@@ -58,8 +58,10 @@ public final class Format {
   /** Java files below MODULE/src, acceptance and dev, sorted by name, except test data. */
   private static List<String> sources(Path root) throws IOException {
     List<Path> folders = new ArrayList<>(List.of(root.resolve("acceptance"), root.resolve("dev")));
-    try (Stream<Path> modules = Files.list(root)) {
-      modules.map(m -> m.resolve("src")).filter(Files::isDirectory).forEach(folders::add);
+    for (Path parent : List.of(root, root.resolve("extensions"))) {
+      try (Stream<Path> modules = Files.list(parent)) {
+        modules.map(m -> m.resolve("src")).filter(Files::isDirectory).forEach(folders::add);
+      }
     }
     List<String> files = new ArrayList<>();
     for (Path folder : folders) {
