@@ -75,8 +75,8 @@ def join(
     frozen: whether parameters that need no gradients take part too, as they must if the script
         thaws them later. By default they do if they are few.
     tokenizer: a tokenizer or processor of transformers, to be saved in each checkpoint.
-    launch: for notebooks, which no command starts: "node --join HOST:PORT", or "train --workers 1"
-        for a new run. Estafette then starts as a child process.
+    launch: for notebooks, which no command starts: "node --join INVITATION", or
+        "train --workers 1" for a new run. Estafette then starts as a child process.
     """
     path = os.environ.get("ESTAFETTE_SOCKET")
     if launch is not None:

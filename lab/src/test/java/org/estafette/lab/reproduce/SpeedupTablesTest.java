@@ -24,7 +24,7 @@ final class SpeedupTablesTest {
   }
 
   @Test
-  void theReadmeShouldQuoteOnlyRecordedSpeedups() throws IOException {
+  void theReadmeShouldQuoteOneRecordedSpeedup() throws IOException {
     SpeedupTables tables = new SpeedupTables(ROOT);
     String recorded = SpeedupTables.PAGES.stream().map(tables::page).collect(Collectors.joining());
 
@@ -33,7 +33,7 @@ final class SpeedupTablesTest {
                 .matcher(Files.readString(ROOT.resolve("README.md")))
                 .results()
                 .map(MatchResult::group))
-        .hasSizeGreaterThan(3)
+        .hasSize(1)
         .allSatisfy(figure -> assertThat(recorded).contains(figure));
   }
 }
