@@ -20,7 +20,8 @@ final class Levels {
   private Levels() {}
 
   /**
-   * In {@link LongRounds}, the bits fall to two, and the fragments then get smaller.
+   * In {@link LongRounds}, the bits fall to two, and the fragments then get smaller, because a late
+   * update in one bit teaches less than the same bytes in a longer cycle with momentum.
    *
    * @param cycle the steps in which each fragment should be sent once. It grows until the copies
    *     cost little

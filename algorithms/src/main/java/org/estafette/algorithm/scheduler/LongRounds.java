@@ -11,6 +11,9 @@ import static org.estafette.algorithm.scheduler.Constants.MOMENTUM;
  * 2311.08105). A mean of such pushes is less noisy than one of single steps, so the model follows
  * it with momentum, and somewhat farther than the {@link Agreement} alone would allow.
  *
+ * <p>With f = min(1, cycles of the run / 250), the momentum is 0.4 + 0.3·f and the gain 1 + 0.3·f.
+ * {@link Constants} has the evidence for these numbers.
+ *
  * @param momentum β; 0 if rounds are short
  * @param gain the total movement that a push causes, relative to its weight by agreement
  * @param inFragments whether the fragments of the model take turns

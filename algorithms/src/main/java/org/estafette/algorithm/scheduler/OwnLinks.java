@@ -61,6 +61,8 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
                     crowd, link -> link.bulk(step) > longestBulk * (link.takesTurns() ? MARGIN : 1))
                 < COSTLY_SHARE;
     double together = step * crowd.stream().mapToDouble(TimedWorker::speed).sum();
+    // A cycle has T / (100·S) steps, but from 4 to 8, for a run of T steps and a total speed of S.
+    // USUAL_CYCLES and SHORTEST_CYCLE have the evidence.
     double cycle =
         Math.clamp(
             run.runSteps() / (USUAL_CYCLES * Math.max(1, together)),

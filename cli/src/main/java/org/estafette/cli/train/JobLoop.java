@@ -120,6 +120,7 @@ final class JobLoop {
             Request.of(own).resolve().network().cluster().takeoverAfter(),
             System::nanoTime);
     Election.Sight first = look();
+    // --resume undoes a stop only if a user has started the task, and not if Slurm has requeued it.
     boolean reopens =
         options.resume
             && !given.isRequeued()

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Ollama does not trim white space around a message. It keeps only the usual keys of a tool's
  * schema, and may reorder properties and arguments. If it shortens a chat so that it begins with an
  * answer, and the template rejects that, the answer is left out. Its sliding windows in Gemma 4
- * hold one token more than those of Transformers.
+ * hold one token more than those of Transformers. A date in the prompt is that of the export.
  *
  * <p>In the model's settings for sampling, {@code do_sample: false} becomes a temperature of 0.
  * Ollama's repetition penalty is off unless the model sets one.

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Knows the last version of a run's model that is healthy: the loss has stayed near the lowest so
  * far for a while after it. That is much stricter than an alarm, so a slow divergence does not pass
- * either. Thread-safe.
+ * either. The moving average must stay within 5 % plus 0.1 of its lowest, for about ten rounds.
+ * Thread-safe.
  */
 public final class ModelHealth {
   /**

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * and x_i ← a·x_i + (S_i + (n − Q_i)·(1 − a)·f_i)/n.
  *
  * <p>On double trees there are two parts, each relayed on its own tree; of their averages the first
- * gives the even coordinates, the second the odd ones.
+ * gives the even coordinates, the second the odd ones. The price is partly empty vectors.
  *
  * <p>Asynchronous workers use the newest message of each edge: {@link Fill#HOLD}. Momentum is the
  * inner optimizer's.

@@ -22,6 +22,8 @@ import org.estafette.format.chat.VisibleText;
  * <p>The header is the first of 30 lines that has a wanted column, with a comma, a tab, a semicolon
  * or a bar between its cells. A line that has nothing else is a title if a wider one repeats it.
  *
+ * <p>A title that has a wanted column's name among other cells is taken for the header.
+ *
  * <p>Unquoted spaces count as padding if they follow the header's separators or, except with {@code
  * --chat-template none}, most separators of the first lines.
  *

@@ -11,7 +11,7 @@ import org.estafette.format.download.Retries;
  * pause after each. Thread-safe.
  */
 final class LineShare {
-  /** A pause is so many times as long as the turn before it. */
+  /** A pause is so many times as long as its turn, so turns take a quarter of the line's time. */
   private static final int YIELD = 3;
 
   private static final Duration POLL = Duration.ofMillis(20);

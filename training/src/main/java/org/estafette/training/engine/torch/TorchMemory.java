@@ -188,7 +188,7 @@ final class TorchMemory {
     return devices.gpus() == 0 ? plannedCache() : Math.max(CACHE, step);
   }
 
-  /** A sliding window keeps less. */
+  /** A sliding window's cache is counted in full, so the result is too high for long texts. */
   private long cacheOfText(long tokens) {
     return trace.cachePerToken() * tokens + trace.cachePerText();
   }
