@@ -319,7 +319,7 @@ public final class PeerLedger {
     if (!paused && !holders.allReadyToGo()) {
       return !current
           && !secured; // A mean is taken now, since the workers may be stopped before their rounds
-                       // end.
+      // end.
     }
     if (current) {
       releaseToMean(holders.leaving());

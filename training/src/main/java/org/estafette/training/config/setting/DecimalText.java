@@ -12,8 +12,8 @@ public final class DecimalText {
         ? BigDecimal.valueOf(value).stripTrailingZeros().toString()
         : String.valueOf(value);
   }
-  /** A finite number with neither an exponent nor trailing zeros. */
 
+  /** A finite number with neither an exponent nor trailing zeros. */
   public static String plain(double value) {
     return BigDecimal.valueOf(value).stripTrailingZeros().toPlainString();
   }
