@@ -14,7 +14,7 @@ import org.estafette.platform.Platform;
  */
 final class HostIdentity {
   private static final Machine MACHINE = Platform.current().machine();
-  private static final String NETWORK = MACHINE.instanceOf(Path.of("/proc/self/ns/net"));
+  private static final String NETWORK = MACHINE.network();
 
   private HostIdentity() {}
 

@@ -72,6 +72,11 @@ public final class Machine {
     return id.or(Machine::resolvedName).orElse("localhost");
   }
 
+  /** Identifies this process's network namespace. Without namespaces, all processes are alike. */
+  public String network() {
+    return instanceOf(Path.of("/proc/self/ns/net"));
+  }
+
   /**
    * Identifies a file, so that it differs from files with the same path in another container or at
    * another time: by device and inode, or on Windows by the time of its creation. An unknown part

@@ -269,7 +269,7 @@ final class Lockstep extends Pacing {
     running = false;
     cancelLimit(effects);
     if (pushed.isEmpty() && aggregation.aggregatesEmptyRounds()) {
-      // The mailbox never sees a round without pushes, but privacy must add its noise to that too.
+      // The mailbox never sees a round without pushes, but an aggregation may have to add noise.
       server.aggregate(List.of(), effects);
       effects.decided(new Decision.RoundClosed(server.version, 0, server.version));
     }

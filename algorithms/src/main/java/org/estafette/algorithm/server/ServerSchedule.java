@@ -30,7 +30,7 @@ public final class ServerSchedule {
 
   /**
    * Has a synchronous server split the last steps so that no worker trains a round alone while
-   * others are live. Secure aggregation needs this, because a sum of one push would reveal it.
+   * others are live. A server that may see only sums needs this, since one push is its own sum.
    */
   public static void requireSeveralWorkers(Server server) {
     lockstep(server).orElseThrow().splitEvenly();

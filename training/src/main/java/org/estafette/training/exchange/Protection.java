@@ -44,12 +44,12 @@ public interface Protection {
     return Map.of();
   }
 
-  /** Opens the run's privacy account in its folder, before the server is made. */
+  /** Opens the account of what the run reveals, in its folder, before the server is made. */
   default void start(
       RunFolder folder, StepBudget steps, boolean simulated, Consumer<Notice> notices)
       throws IOException {}
 
-  /** The privacy budget that the run has spent; empty if it has no budget. */
+  /** How much of its data the run has revealed so far; empty if it has no budget for that. */
   default Optional<Account> account() {
     return Optional.empty();
   }

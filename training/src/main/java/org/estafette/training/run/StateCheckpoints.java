@@ -207,7 +207,9 @@ public final class StateCheckpoints {
     return store.write(b.build());
   }
 
-  /** Whether the run has a privacy account, so that a checkpoint may reveal nothing beyond it. */
+  /**
+   * Whether the run accounts for what it reveals of its data. A checkpoint may then add nothing.
+   */
   public boolean ofSecretData() {
     return protection.account().isPresent();
   }
