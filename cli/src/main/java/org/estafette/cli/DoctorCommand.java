@@ -367,9 +367,11 @@ final class DoctorCommand implements Callable<Integer> {
               report(
                   true,
                   "keys",
-                  String.format(
-                      "%s: %s, valid until %s",
-                      found.folder().resolve(c.file()), c.subject(), c.until())));
+                  found.folder().resolve(c.file())
+                      + ": "
+                      + c.subject()
+                      + ", valid until "
+                      + c.until()));
     }
   }
 
@@ -471,10 +473,11 @@ final class DoctorCommand implements Callable<Integer> {
           "open files",
           limit >= MIN_OPEN_FILES
               ? "at most " + limit
-              : String.format(
-                  "at most %s (expected >= %s): ulimit -n 4096, or LimitNOFILE= in the service's"
-                      + " unit",
-                  limit, MIN_OPEN_FILES));
+              : "at most "
+                  + limit
+                  + " (expected >= "
+                  + MIN_OPEN_FILES
+                  + "): ulimit -n 4096, or LimitNOFILE= in the service's unit");
     }
   }
 }

@@ -71,10 +71,13 @@ record LaterJdk(Path mark, Function<CheckFolder, List<Finding>> check) {
 
   private static Optional<String> refusal(String reason) {
     return Optional.of(
-        String.format(
-            "JDK %s at %s cannot be used, because %s\n"
-                + "Name a JDK 25 with ESTAFETTE_JAVA_HOME, or take the release with Java inside.",
-            Runtime.version(), System.getProperty("java.home"), reason));
+        "JDK "
+            + Runtime.version()
+            + " at "
+            + System.getProperty("java.home")
+            + " cannot be used, because "
+            + reason
+            + "\nName a JDK 25 with ESTAFETTE_JAVA_HOME, or take the release with Java inside.");
   }
 
   private void remember() {
@@ -82,10 +85,12 @@ record LaterJdk(Path mark, Function<CheckFolder, List<Finding>> check) {
       CacheFiles.write(mark, part -> Files.writeString(part, Runtime.version() + "\n"));
     } catch (IOException e) {
       System.err.println(
-          String.format(
-              "the kernels have passed, but %s cannot record that (%s), so every start checks them;"
-                  + " name a writable folder with %s",
-              mark.getParent(), UserCache.reason(e), UserCache.VARIABLE));
+          "the kernels have passed, but "
+              + mark.getParent()
+              + " cannot record that ("
+              + UserCache.reason(e)
+              + "), so every start checks them; name a writable folder with "
+              + UserCache.VARIABLE);
     }
   }
 }

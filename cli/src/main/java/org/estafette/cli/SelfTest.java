@@ -65,11 +65,12 @@ record SelfTest(SelfTestReport report, CheckFolder folder) {
     report.add(
         Verdict.OK,
         "platform",
-        String.format(
-            "%s, version %s, %s processors",
-            Platform.current().id(),
-            System.getProperty("os.version"),
-            Runtime.getRuntime().availableProcessors()));
+        Platform.current().id()
+            + ", version "
+            + System.getProperty("os.version")
+            + ", "
+            + Runtime.getRuntime().availableProcessors()
+            + " processors");
     report.add(
         Verdict.OK, "JDK", Runtime.version() + " (" + System.getProperty("java.vendor") + ")");
     KernelProcess.findings(folder).forEach(f -> report.add(f.verdict(), f.what(), f.found()));

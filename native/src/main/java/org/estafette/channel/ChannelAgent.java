@@ -182,8 +182,11 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       Thread.yield();
     }
     throw new ChannelException(
-        "udp=%s could not be bound within %s (expected a free port)"
-            .formatted(address, config.driverTimeout()),
+        "udp="
+            + address
+            + " could not be bound within "
+            + config.driverTimeout()
+            + " (expected a free port)",
         null);
   }
 

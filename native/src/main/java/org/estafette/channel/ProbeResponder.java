@@ -36,8 +36,11 @@ public final class ProbeResponder implements AutoCloseable {
     } catch (IOException | UnresolvedAddressException e) {
       CloseHelper.quietClose(socket);
       throw new ChannelException(
-          "udp=%s cannot be bound: %s (expected a free port at an address of this machine)"
-              .formatted(Endpoint.at(host, port), e.getMessage()),
+          "udp="
+              + Endpoint.at(host, port)
+              + " cannot be bound: "
+              + e.getMessage()
+              + " (expected a free port at an address of this machine)",
           e);
     }
     ProbeResponder responder = new ProbeResponder(socket, run);

@@ -175,8 +175,11 @@ public final class TensorChannel implements AutoCloseable {
     }
     if (bytes < 0 || bytes > capacity || bytes > config.maxPayloadBytes()) {
       throw new IllegalArgumentException(
-          "payloadBytes=%s (expected 0 to %s: the vector, and the channel's limit)"
-              .formatted(bytes, Math.min(capacity, config.maxPayloadBytes())));
+          "payloadBytes="
+              + bytes
+              + " (expected 0 to "
+              + Math.min(capacity, config.maxPayloadBytes())
+              + ": the vector, and the channel's limit)");
     }
   }
 

@@ -38,8 +38,11 @@ final class GemmOpenBlas {
         | ExceptionInInitializerError
         | NoClassDefFoundError e) {
       throw new GemmUnavailableException(
-          "OpenBLAS in %s cannot be loaded (%s)."
-              .formatted(file.getParent(), GemmUnavailableException.rootMessage(e)),
+          "OpenBLAS in "
+              + file.getParent()
+              + " cannot be loaded ("
+              + GemmUnavailableException.rootMessage(e)
+              + ").",
           e);
     }
   }

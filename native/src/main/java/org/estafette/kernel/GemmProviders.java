@@ -64,8 +64,12 @@ public final class GemmProviders {
     }
     String used =
         all.stream().filter(GemmProvider::available).findFirst().map(GemmProvider::name).orElse("");
-    return "matrix products are slower with %s than with %s: %s"
-        .formatted(used, preferred.name(), preferred.reason());
+    return "matrix products are slower with "
+        + used
+        + " than with "
+        + preferred.name()
+        + ": "
+        + preferred.reason();
   }
 
   /** The library that this platform prefers, whether or not it is available. */

@@ -40,8 +40,11 @@ final class OneDnn {
       ensureOneThread();
     } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
       throw new GemmUnavailableException(
-          "oneDNN in %s cannot be loaded (%s)."
-              .formatted(libraries, GemmUnavailableException.rootMessage(e)),
+          "oneDNN in "
+              + libraries
+              + " cannot be loaded ("
+              + GemmUnavailableException.rootMessage(e)
+              + ").",
           e);
     }
     loaded = true;

@@ -64,8 +64,13 @@ public final class Float32Vector implements FlatVector {
     }
     if (segment.byteSize() % Float.BYTES != 0 || segment.address() % Float.BYTES != 0) {
       throw new IllegalArgumentException(
-          "segment: address=%s, bytes=%s (expected multiples of %s)"
-              .formatted(segment.address(), segment.byteSize(), Float.BYTES));
+          "segment: address="
+              + segment.address()
+              + ", bytes="
+              + segment.byteSize()
+              + " (expected multiples of "
+              + Float.BYTES
+              + ")");
     }
     return new Float32Vector(segment);
   }
@@ -88,8 +93,15 @@ public final class Float32Vector implements FlatVector {
   public Float32Vector view(TensorSpec spec) {
     if (spec.offset() + spec.size() > length) {
       throw new IllegalArgumentException(
-          "tensor %s: offset=%s, size=%s (expected to end within length=%s)"
-              .formatted(spec.name(), spec.offset(), spec.size(), length));
+          "tensor "
+              + spec.name()
+              + ": offset="
+              + spec.offset()
+              + ", size="
+              + spec.size()
+              + " (expected to end within length="
+              + length
+              + ")");
     }
     return new Float32Vector(
         segment.asSlice(spec.offset() * Float.BYTES, spec.size() * Float.BYTES));

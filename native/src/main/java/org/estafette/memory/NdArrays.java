@@ -43,8 +43,11 @@ public final class NdArrays {
     }
     if (size != vector.length() || size == 0) {
       throw new IllegalArgumentException(
-          "shape=%s (expected a product of length=%s, and at least one element)"
-              .formatted(java.util.Arrays.toString(shape), vector.length()));
+          "shape="
+              + java.util.Arrays.toString(shape)
+              + " (expected a product of length="
+              + vector.length()
+              + ", and at least one element)");
     }
     DataBuffer buffer =
         Nd4j.createBuffer(

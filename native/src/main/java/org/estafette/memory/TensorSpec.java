@@ -27,8 +27,13 @@ public record TensorSpec(String name, List<Integer> shape, long offset) {
     }
     if (offset < 0 || offset % Layout.ALIGNMENT != 0) {
       throw new IllegalArgumentException(
-          "tensor %s: offset=%s (expected a multiple of %s)"
-              .formatted(name, offset, Layout.ALIGNMENT));
+          "tensor "
+              + name
+              + ": offset="
+              + offset
+              + " (expected a multiple of "
+              + Layout.ALIGNMENT
+              + ")");
     }
   }
 

@@ -93,8 +93,11 @@ public final class VectorPool {
     Lease lease = tryLease();
     if (lease == null) {
       throw new IllegalStateException(
-          "pool %s: all %s vectors are leased (close leases sooner, or raise the capacity)"
-              .formatted(name, capacity));
+          "pool "
+              + name
+              + ": all "
+              + capacity
+              + " vectors are leased (close leases sooner, or raise the capacity)");
     }
     return lease;
   }

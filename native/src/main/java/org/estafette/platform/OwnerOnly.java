@@ -198,8 +198,11 @@ public final class OwnerOnly {
     Set<PosixFilePermission> granted = Files.getPosixFilePermissions(file);
     return folder == null || !exposed(granted, Files.isWritable(folder))
         ? null
-        : "%s has permissions %s (expected rw-------); chmod 600 %s"
-            .formatted(file, PosixFilePermissions.toString(granted), file);
+        : file
+            + " has permissions "
+            + PosixFilePermissions.toString(granted)
+            + " (expected rw-------); chmod 600 "
+            + file;
   }
 
   /**

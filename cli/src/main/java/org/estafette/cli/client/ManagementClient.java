@@ -116,10 +116,12 @@ public final class ManagementClient implements AutoCloseable {
             .asText();
     if (!actualRun.equals(target.run())) {
       throw new UnreachableException(
-          String.format(
-              "%s has %s (expected %s, which must have ended); select an active run with --run DIR"
-                  + " or --url URL",
-              where(), actualRun.isEmpty() ? "no run" : "run " + actualRun, target.run()));
+          where()
+              + " has "
+              + (actualRun.isEmpty() ? "no run" : "run " + actualRun)
+              + " (expected "
+              + target.run()
+              + ", which must have ended); select an active run with --run DIR or --url URL");
     }
     identified = true;
   }
@@ -258,10 +260,11 @@ public final class ManagementClient implements AutoCloseable {
                   + " asks for a password: name the run with --run DIR instead of --url, pass its"
                   + " keys with --keys DIR, or a file such as its management.token with"
                   + " --password-file, or set ESTAFETTE_PASSWORD or ESTAFETTE_PASSWORD_FILE"
-              : String.format(
-                  "%s rejected user %s with this password (expected the credentials in"
-                      + " estafette.management or in the node's key folder)",
-                  where(), target.user()));
+              : where()
+                  + " rejected user "
+                  + target.user()
+                  + " with this password (expected the credentials in estafette.management or in"
+                  + " the node's key folder)");
     }
     try {
       JsonNode problem = Json.LINES.readTree(body);
@@ -315,10 +318,11 @@ public final class ManagementClient implements AutoCloseable {
         ? where()
             + " presents a certificate that this machine does not trust, such as one from"
             + " `estafette keys create`: pass the cluster's keys with --keys DIR"
-        : String.format(
-            "%s presents a certificate that the authority in %s did not issue, or issued for"
-                + " another host: %s",
-            where(), target.keys().path(), t.getMessage());
+        : where()
+            + " presents a certificate that the authority in "
+            + target.keys().path()
+            + " did not issue, or issued for another host: "
+            + t.getMessage();
   }
 
   private String where() {

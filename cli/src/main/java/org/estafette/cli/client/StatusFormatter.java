@@ -112,11 +112,12 @@ public final class StatusFormatter {
         "checkpoint",
         c == null
             ? "none yet"
-            : String.format(
-                "version %s, %s ago, %s",
-                c.version(),
-                NumberFormats.duration(Math.max(0, s.progress().seconds() - c.seconds())),
-                c.path()));
+            : "version "
+                + c.version()
+                + ", "
+                + NumberFormats.duration(Math.max(0, s.progress().seconds() - c.seconds()))
+                + " ago, "
+                + c.path());
     if (s.folder() != null) {
       fact(lines, "log", s.folder() + "/logs/estafette.log");
     }
@@ -159,9 +160,13 @@ public final class StatusFormatter {
 
   private static String pushes(Pushes p) {
     String reasons = NumberFormats.counts(p.refused());
-    return String.format(
-        "%s accepted, %s merged, %s refused%s",
-        p.accepted(), p.merged(), p.refusals(), reasons.isEmpty() ? "" : " (" + reasons + ")");
+    return p.accepted()
+        + " accepted, "
+        + p.merged()
+        + " merged, "
+        + p.refusals()
+        + " refused"
+        + (reasons.isEmpty() ? "" : " (" + reasons + ")");
   }
 
   private static void fact(List<String> lines, String name, String value) {

@@ -48,10 +48,12 @@ public final class SharedFolder {
     }
     if (!weakness.isEmpty()) {
       throw new ConfigException(
-          String.format(
-              "--job with %s on %s, where two tasks could both coordinate (expected a local disk,"
-                  + " Lustre, or NFS 3 or later without nocto); choose another --out",
-              folder, weakness));
+          "--job with "
+              + folder
+              + " on "
+              + weakness
+              + ", where two tasks could both coordinate (expected a local disk, Lustre, or NFS 3"
+              + " or later without nocto); choose another --out");
     }
   }
 

@@ -233,10 +233,11 @@ public final class InviteCommand implements Callable<Integer> {
 
   private static ConfigException noGateway(RunFolder folder) {
     return new ConfigException(
-        String.format(
-            "%s has no gateway (expected a run with --invite); stop it, and continue it with"
-                + " `estafette train --resume --invite --out %s`",
-            folder.path(), folder.path()));
+        folder.path()
+            + " has no gateway (expected a run with --invite); stop it, and continue it with"
+            + " `estafette train --resume --invite --out "
+            + folder.path()
+            + "`");
   }
 
   /** The time that a value of {@code --expires} stands for; null for never. */

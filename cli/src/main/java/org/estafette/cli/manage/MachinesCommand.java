@@ -85,9 +85,11 @@ public final class MachinesCommand implements Callable<Integer> {
     for (Issued line : paired.expiredLines()) {
       if (paired.invitations().all().stream().noneMatch(one -> one.line().equals(line.id()))) {
         System.out.println(
-            String.format(
-                "  invitation %s expired on %s, before a run had paired a machine with it",
-                line.id(), InviteCommand.time(line.expires())));
+            "  invitation "
+                + line.id()
+                + " expired on "
+                + InviteCommand.time(line.expires())
+                + ", before a run had paired a machine with it");
       }
     }
   }
@@ -95,13 +97,15 @@ public final class MachinesCommand implements Callable<Integer> {
   private static void printLines(PairedMachines paired) {
     for (Issued line : paired.lines()) {
       System.out.println(
-          String.format(
-              "  invitation %s of %s can pair further machines%s; `estafette machines remove %s`"
-                  + " revokes it",
-              line.id(),
-              InviteCommand.time(line.made()),
-              line.expires() == null ? "" : " until " + InviteCommand.time(line.expires()),
-              line.id()));
+          "  invitation "
+              + line.id()
+              + " of "
+              + InviteCommand.time(line.made())
+              + " can pair further machines"
+              + (line.expires() == null ? "" : " until " + InviteCommand.time(line.expires()))
+              + "; `estafette machines remove "
+              + line.id()
+              + "` revokes it");
     }
   }
 
@@ -267,10 +271,12 @@ public final class MachinesCommand implements Callable<Integer> {
         if (paired.hasHad(named, twin)) {
           System.out.println(
               Notice.caution(
-                      String.format(
-                          "%s once had the secret that %s uses, and may have kept a copy; a new"
-                              + " invitation for %s ends that secret",
-                          named.label(), twin.label(), twin.label()))
+                      named.label()
+                          + " once had the secret that "
+                          + twin.label()
+                          + " uses, and may have kept a copy; a new invitation for "
+                          + twin.label()
+                          + " ends that secret")
                   .indented());
         }
       }

@@ -260,9 +260,11 @@ public final class EvaluateCommand implements Callable<Integer> {
     Path conf = RunFolder.ofCheckpoint(checkpoint.folder()).config();
     if (!Files.isRegularFile(conf)) {
       throw new ConfigException(
-          String.format(
-              "there is no %s: %s needs the run folder that the checkpoint belongs to",
-              conf, command));
+          "there is no "
+              + conf
+              + ": "
+              + command
+              + " needs the run folder that the checkpoint belongs to");
     }
     return conf;
   }
@@ -341,11 +343,12 @@ public final class EvaluateCommand implements Callable<Integer> {
   private void refuseFormat() {
     if (inference.given().isPresent()) {
       throw new ConfigException(
-          String.format(
-              "--base-format %s for %s, which is measured in float32 (expected adapters, or a"
-                  + " built-in language model with cross-entropy, and neither --gradients nor an"
-                  + " average of parameters)",
-              inference.format, location));
+          "--base-format "
+              + inference.format
+              + " for "
+              + location
+              + ", which is measured in float32 (expected adapters, or a built-in language model"
+              + " with cross-entropy, and neither --gradients nor an average of parameters)");
     }
   }
 

@@ -92,8 +92,16 @@ record Solution(
   private ConfigException differs(
       Solution other, String what, @Nullable Object seen, @Nullable Object expected) {
     return new ConfigException(
-        String.format(
-            "--other %s is another model: %s %s (expected %s, as in %s)",
-            other.path, what, seen, expected, path));
+        "--other "
+            + other.path
+            + " is another model: "
+            + what
+            + " "
+            + seen
+            + " (expected "
+            + expected
+            + ", as in "
+            + path
+            + ")");
   }
 }

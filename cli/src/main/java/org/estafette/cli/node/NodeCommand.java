@@ -314,10 +314,11 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
     JoinTarget target = JoinTarget.of(join, given, System.getenv());
     if (lack.isPresent() && target.where().startsWith("file:")) {
       throw JoinException.temporary(
-          String.format(
-              "no run to join after %s s: %s; check the path, or wait longer with --set"
-                  + " cluster.timeout=10m",
-              patience.toSeconds(), lack.get()));
+          "no run to join after "
+              + patience.toSeconds()
+              + " s: "
+              + lack.get()
+              + "; check the path, or wait longer with --set cluster.timeout=10m");
     }
     return target;
   }
@@ -495,10 +496,11 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
       return log;
     } catch (IOException e) {
       System.err.println(
-          String.format(
-              "  no log    %s cannot be written (%s); choose another file with"
-                  + " ESTAFETTE_OPTS=-Destafette.log=FILE",
-              log, e));
+          "  no log    "
+              + log
+              + " cannot be written ("
+              + e
+              + "); choose another file with ESTAFETTE_OPTS=-Destafette.log=FILE");
       return null;
     }
   }

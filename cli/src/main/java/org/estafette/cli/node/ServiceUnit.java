@@ -88,11 +88,13 @@ record ServiceUnit(List<String> command, Path folder, Path home, Map<String, Str
         .filter(denied -> path.startsWith(denied) || real(path).startsWith(real(denied)))
         .map(denied ->
             Notice.caution(
-                String.format(
-                    "the service needs %s, but unless you have granted access, macOS keeps services"
-                        + " out of %s; if it does not start, %s another folder, such as"
-                        + " ~/estafette",
-                    path, denied.getFileName(), remedy)));
+                "the service needs "
+                    + path
+                    + ", but unless you have granted access, macOS keeps services out of "
+                    + denied.getFileName()
+                    + "; if it does not start, "
+                    + remedy
+                    + " another folder, such as ~/estafette"));
   }
 
   private static Path real(Path path) {

@@ -212,12 +212,12 @@ final class StandbyLoop {
     long protocol = ServerGenerations.protocol(folder.checkpoints());
     if (protocol != Protocol.VERSION) {
       throw JoinException.permanent(
-          String.format(
-              "the coordinator of %s has another protocol than this node, which runs %s; upgrade"
-                  + " Estafette on %s",
-              run,
-              ProtocolVersion.OWN,
-              protocol < Protocol.VERSION ? "the coordinator" : "this node"));
+          "the coordinator of "
+              + run
+              + " has another protocol than this node, which runs "
+              + ProtocolVersion.OWN
+              + "; upgrade Estafette on "
+              + (protocol < Protocol.VERSION ? "the coordinator" : "this node"));
     }
     return number.getAsLong();
   }

@@ -168,10 +168,11 @@ public final class WaitingNode {
       return await(pairing, pairing.confirmedAt(pairing.own().addresses().getFirst()), last);
     } catch (NotAdmittedException e) {
       throw JoinException.permanent(
-          String.format(
-              "the coordinator has removed this machine or its invitation%s (expected one that"
-                  + " `estafette machines` lists there); ask for a new invitation, or delete %s",
-              pairing.line() == null ? "" : ", or the invitation has expired", file));
+          "the coordinator has removed this machine or its invitation"
+              + (pairing.line() == null ? "" : ", or the invitation has expired")
+              + " (expected one that `estafette machines` lists there); ask for a new invitation,"
+              + " or delete "
+              + file);
     }
   }
 

@@ -194,8 +194,13 @@ public final class SummaryPrinter {
                   .collect(Collectors.joining()));
     } else {
       out.println(
-          String.format(
-              "  sample    %s generate %s --prompt \"%s\"", command(), path, prompt(config)));
+          "  sample    "
+              + command()
+              + " generate "
+              + path
+              + " --prompt \""
+              + prompt(config)
+              + "\"");
     }
   }
 

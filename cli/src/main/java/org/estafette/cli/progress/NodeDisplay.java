@@ -193,9 +193,12 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
       totals.refused();
       if (refused.add(worker)) {
         message(
-            String.format(
-                "  refused   %s: %s; %s",
-                worker, r.reason().sentence(), PlainText.line(r.detail(), PlainText.REASON)));
+            "  refused   "
+                + worker
+                + ": "
+                + r.reason().sentence()
+                + "; "
+                + PlainText.line(r.detail(), PlainText.REASON));
         message(
             "            The worker's updates are discarded meanwhile. Check this machine"
                 + " and its settings.");

@@ -112,10 +112,11 @@ public final class CacheCommand implements Callable<Integer> {
       }
       if (!unknown.isEmpty()) {
         throw new ConfigException(
-            String.format(
-                "the cache has no %s (expected an ID that `estafette cache` lists, or one of the"
-                    + " kinds %s); nothing was removed",
-                VisibleText.of(String.join(", ", unknown)), String.join(", ", kinds)));
+            "the cache has no "
+                + VisibleText.of(String.join(", ", unknown))
+                + " (expected an ID that `estafette cache` lists, or one of the kinds "
+                + String.join(", ", kinds)
+                + "); nothing was removed");
       }
     }
   }

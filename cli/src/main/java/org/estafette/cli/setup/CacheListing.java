@@ -105,11 +105,12 @@ record CacheListing(
       lines.add("");
     }
     lines.add(
-        String.format(
-            "%s in the cache %s, of at most %s (files.cache-size)",
-            entries.stream().noneMatch(Entry::bounded) ? "nothing" : Sizes.bytes(bytes),
-            folder,
-            Sizes.bytes(boundBytes)));
+        (entries.stream().noneMatch(Entry::bounded) ? "nothing" : Sizes.bytes(bytes))
+            + " in the cache "
+            + folder
+            + ", of at most "
+            + Sizes.bytes(boundBytes)
+            + " (files.cache-size)");
     if (!entries.stream().allMatch(Entry::bounded)) {
       lines.add("an engine is not counted, and only `estafette cache clean engine` removes it");
     }

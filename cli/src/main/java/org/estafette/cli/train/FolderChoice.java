@@ -70,10 +70,12 @@ public final class FolderChoice {
     if (options.out != null
         && !(Files.exists(options.out) && Files.isSameFile(named, options.out))) {
       throw new ConfigException(
-          String.format(
-              "--resume %s with --out %s (expected one folder, since a run continues in its own);"
-                  + " to keep the run as it is, resume a copy",
-              named, options.out));
+          "--resume "
+              + named
+              + " with --out "
+              + options.out
+              + " (expected one folder, since a run continues in its own); to keep the run as it"
+              + " is, resume a copy");
     }
     options.out = named;
     options.conf = null;
@@ -124,12 +126,13 @@ public final class FolderChoice {
     if ((ManagementFile.isRunning(folder.path()) || Files.exists(JobLine.file(folder)))
         && new HeartbeatFile(folder.checkpoints(), System::nanoTime).awaitBeat()) {
       throw new ConfigException(
-          String.format(
-              "--resume: the run in %s is still active (expected one that has ended); watch it with"
-                  + " `%s`, or end it first with `%s`",
-              folder.path(),
-              SummaryPrinter.command("status --run", folder.path()),
-              SummaryPrinter.command("stop --run", folder.path())));
+          "--resume: the run in "
+              + folder.path()
+              + " is still active (expected one that has ended); watch it with `"
+              + SummaryPrinter.command("status --run", folder.path())
+              + "`, or end it first with `"
+              + SummaryPrinter.command("stop --run", folder.path())
+              + "`");
     }
   }
 

@@ -223,10 +223,12 @@ final class JobLoop {
     String difference = line.difference(folder);
     if (!difference.isEmpty()) {
       throw new ConfigException(
-          String.format(
-              "--job: %s (expected the same line for all tasks of %s); choose another --out, or"
-                  + " change the run with --resume while it has no other tasks",
-              difference, folder.path()));
+          "--job: "
+              + difference
+              + " (expected the same line for all tasks of "
+              + folder.path()
+              + "); choose another --out, or change the run with --resume while it has no other"
+              + " tasks");
     }
   }
 

@@ -43,9 +43,11 @@ final class SettingNotes {
     if (config.model().context() > positions) {
       notes.add(
           Notice.note(
-              String.format(
-                  "a context of %s tokens is longer than the %s that the model was made for",
-                  config.model().context(), positions)));
+              "a context of "
+                  + config.model().context()
+                  + " tokens is longer than the "
+                  + positions
+                  + " that the model was made for"));
     }
     return notes;
   }

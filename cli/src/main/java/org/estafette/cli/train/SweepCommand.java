@@ -330,12 +330,13 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
     }
     if (!changed.isEmpty()) {
       throw new ConfigException(
-          String.format(
-              "--resume with %s: the sweep in %s began otherwise (expected only %s to change; for"
-                  + " other settings, begin a new sweep)",
-              String.join(", ", changed),
-              folder.path(),
-              begun == null ? "--trials and --time" : "more seeds or `against`"));
+          "--resume with "
+              + String.join(", ", changed)
+              + ": the sweep in "
+              + folder.path()
+              + " began otherwise (expected only "
+              + (begun == null ? "--trials and --time" : "more seeds or `against`")
+              + " to change; for other settings, begin a new sweep)");
     }
     if (!Files.isDirectory(Path.of(plan.directory()))) {
       throw new ConfigException(

@@ -326,8 +326,10 @@ public final class TrainingOptions {
     return BundledFaultPlans.find(given)
         .orElseThrow(() ->
             new ConfigException(
-                String.format(
-                    "--faults %s (expected a file, or one of %s)",
-                    given, String.join(", ", BundledFaultPlans.names()))));
+                "--faults "
+                    + given
+                    + " (expected a file, or one of "
+                    + String.join(", ", BundledFaultPlans.names())
+                    + ")"));
   }
 }

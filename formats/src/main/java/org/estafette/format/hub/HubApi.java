@@ -395,8 +395,11 @@ final class HubApi implements AutoCloseable {
       reason = "this model is gated; accept its terms at " + page + ", and " + token;
     } else if (code.equals("RevisionNotFound")) {
       reason =
-          "the model has no revision %s (expected a branch, tag or commit of %s)"
-              .formatted(name.revision(), page);
+          "the model has no revision "
+              + name.revision()
+              + " (expected a branch, tag or commit of "
+              + page
+              + ")";
     } else if (code.equals("DisabledRepo")) {
       reason = hub + " has disabled this model";
     } else if (!Set.of(401, 403, 404).contains(answer.status())) {

@@ -200,12 +200,14 @@ public final class StoredAdapter {
     }
     if (!unused.isEmpty()) {
       throw new ModelFileException(
-          "%s: no use for %s (expected only tensors that %s calls for, in a model like %s)"
-              .formatted(
-                  path,
-                  ModelFolder.some(new ArrayList<>(unused)),
-                  AdapterConfig.NAME,
-                  base.path()));
+          path
+              + ": no use for "
+              + ModelFolder.some(new ArrayList<>(unused))
+              + " (expected only tensors that "
+              + AdapterConfig.NAME
+              + " calls for, in a model like "
+              + base.path()
+              + ")");
     }
   }
 

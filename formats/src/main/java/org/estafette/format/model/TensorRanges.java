@@ -146,8 +146,13 @@ final class TensorRanges {
           || sizes.size() > MAX_AXES
           || sizes.valueStream().anyMatch(n -> !n.isInt() || n.intValue() < 1)) {
         throw new IllegalArgumentException(
-            "tensor %s has the shape %s (expected a list of at most %s sizes)"
-                .formatted(e.getKey(), sizes, MAX_AXES));
+            "tensor "
+                + e.getKey()
+                + " has the shape "
+                + sizes
+                + " (expected a list of at most "
+                + MAX_AXES
+                + " sizes)");
       }
       room = expand(e.getKey(), sizes.valueStream().map(JsonNode::intValue).toList(), shapes, room);
     }

@@ -114,8 +114,13 @@ public final class SafetensorsFile implements AutoCloseable {
   static void checkLength(Layout layout, FlatVector vector) {
     if (vector.length() != layout.length()) {
       throw new IllegalArgumentException(
-          "vector: length=%s (expected %s, %s)"
-              .formatted(vector.length(), layout.length(), layout));
+          "vector: length="
+              + vector.length()
+              + " (expected "
+              + layout.length()
+              + ", "
+              + layout
+              + ")");
     }
   }
 
@@ -143,8 +148,14 @@ public final class SafetensorsFile implements AutoCloseable {
     boolean fits = tensor.shape().equals(spec.shape().stream().map(Integer::longValue).toList());
     if (!fits || !tensor.dtype().isFloating()) {
       throw new ModelFileException(
-          "%s: %s of shape %s (expected F32, F16, BF16 or F64 of shape %s)"
-              .formatted(where(tensor), tensor.dtype(), tensor.shape(), spec.shape()));
+          where(tensor)
+              + ": "
+              + tensor.dtype()
+              + " of shape "
+              + tensor.shape()
+              + " (expected F32, F16, BF16 or F64 of shape "
+              + spec.shape()
+              + ")");
     }
   }
 

@@ -77,12 +77,14 @@ public final class SafetensorsHeader {
   static int checkLength(String file, long headerBytes, long fileBytes) throws ModelFileException {
     if (headerBytes < 2 || headerBytes > MAX_BYTES || headerBytes > fileBytes - LENGTH_BYTES) {
       throw new ModelFileException(
-          "%s, offset 0: header length=%s (expected 2 to %s: the file has %s bytes)"
-              .formatted(
-                  file,
-                  Long.toUnsignedString(headerBytes),
-                  Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES),
-                  fileBytes));
+          file
+              + ", offset 0: header length="
+              + Long.toUnsignedString(headerBytes)
+              + " (expected 2 to "
+              + Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES)
+              + ": the file has "
+              + fileBytes
+              + " bytes)");
     }
     return (int) headerBytes;
   }
@@ -126,8 +128,14 @@ public final class SafetensorsHeader {
     }
     if (end != fileBytes) {
       throw new ModelFileException(
-          "%s, offset %s: the file has %s bytes (expected to end with its last tensor at %s)"
-              .formatted(file, end, fileBytes, end));
+          file
+              + ", offset "
+              + end
+              + ": the file has "
+              + fileBytes
+              + " bytes (expected to end with its last tensor at "
+              + end
+              + ")");
     }
     return byName;
   }
@@ -145,8 +153,11 @@ public final class SafetensorsHeader {
     } catch (JsonProcessingException e) {
       long at = e.getLocation() == null ? 0 : Math.max(0, e.getLocation().getCharOffset());
       throw new ModelFileException(
-          "%s, offset %s: the header is not valid JSON: %s"
-              .formatted(file, 8 + at, e.getOriginalMessage()),
+          file
+              + ", offset "
+              + (8 + at)
+              + ": the header is not valid JSON: "
+              + e.getOriginalMessage(),
           e);
     }
   }
@@ -187,8 +198,12 @@ public final class SafetensorsHeader {
     long end = offsets.get(1);
     if (begin > end || end > fileBytes - start) {
       throw new ModelFileException(
-          "%s: data_offsets=%s (expected begin <= end <= %s, the bytes of data in the file)"
-              .formatted(where, offsets, fileBytes - start));
+          where
+              + ": data_offsets="
+              + offsets
+              + " (expected begin <= end <= "
+              + (fileBytes - start)
+              + ", the bytes of data in the file)");
     }
     long bytes = dtype.bytes();
     try {
@@ -200,8 +215,18 @@ public final class SafetensorsHeader {
     }
     if (bytes != end - begin) {
       throw new ModelFileException(
-          "%s, offset %s: %s bytes (expected %s for %s of shape %s)"
-              .formatted(where, start + begin, end - begin, bytes, dtype, shape));
+          where
+              + ", offset "
+              + (start + begin)
+              + ": "
+              + (end - begin)
+              + " bytes (expected "
+              + bytes
+              + " for "
+              + dtype
+              + " of shape "
+              + shape
+              + ")");
     }
     return new StoredTensor(name, dtype, shape, start + begin, bytes);
   }

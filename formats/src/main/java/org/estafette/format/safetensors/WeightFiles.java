@@ -96,8 +96,12 @@ public final class WeightFiles implements AutoCloseable {
       String name = entry.getValue().asText();
       if (!isFileName(name)) {
         throw new ModelFileException(
-            "%s: tensor %s is in %s (expected a file in the same folder)"
-                .formatted(index, entry.getKey(), name));
+            index
+                + ": tensor "
+                + entry.getKey()
+                + " is in "
+                + name
+                + " (expected a file in the same folder)");
       }
       SafetensorsFile file = opened.get(name);
       if (file == null) {

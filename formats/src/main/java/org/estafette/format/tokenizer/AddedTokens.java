@@ -60,8 +60,12 @@ final class AddedTokens {
       return Integer.parseInt(key);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "%s is damaged: %s has the key %s (expected a token's number)"
-              .formatted(TokenizerSettings.CONFIG, TokenizerSettings.ADDED, key),
+          TokenizerSettings.CONFIG
+              + " is damaged: "
+              + TokenizerSettings.ADDED
+              + " has the key "
+              + key
+              + " (expected a token's number)",
           e);
     }
   }

@@ -83,8 +83,11 @@ final class ChatTemplate {
         (arguments, named) -> {
           if (arguments.isEmpty() && !named.containsKey(parameter)) {
             throw new IllegalArgumentException(
-                "the template calls %s without an argument (expected a %s)"
-                    .formatted(name, parameter));
+                "the template calls "
+                    + name
+                    + " without an argument (expected a "
+                    + parameter
+                    + ")");
           }
           return body.apply(
               String.valueOf(arguments.isEmpty() ? named.get(parameter) : arguments.getFirst()));

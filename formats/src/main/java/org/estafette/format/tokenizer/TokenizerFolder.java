@@ -154,8 +154,12 @@ public final class TokenizerFolder {
     long size = Files.size(file);
     if (size > MAX_FILE_BYTES) {
       throw new IOException(
-          "%s has %s bytes (expected at most %s in a tokenizer's file)"
-              .formatted(file, size, MAX_FILE_BYTES));
+          file
+              + " has "
+              + size
+              + " bytes (expected at most "
+              + MAX_FILE_BYTES
+              + " in a tokenizer's file)");
     }
     return Files.readAllBytes(file);
   }

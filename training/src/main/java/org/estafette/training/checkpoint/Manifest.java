@@ -105,9 +105,14 @@ record Manifest(
       int schema = JSON.readTree(bytes).path("schema").asInt();
       if (schema != SCHEMA && schema != COMPOSITE) {
         throw new CheckpointException(
-            String.format(
-                "%s: schema=%s (expected %s or %s: use the version that wrote it)",
-                file, schema, SCHEMA, COMPOSITE));
+            file
+                + ": schema="
+                + schema
+                + " (expected "
+                + SCHEMA
+                + " or "
+                + COMPOSITE
+                + ": use the version that wrote it)");
       }
       return JSON.readValue(bytes, Manifest.class);
     } catch (IOException e) {

@@ -84,10 +84,15 @@ public final class ServerGenerations {
       long newest = newest(folder);
       if (newest > generation) {
         throw new SupersededException(
-            String.format(
-                "epoch=%s (expected %s): another server has taken this run over, %s; this one, %s,"
-                    + " must stop",
-                generation, newest, nameOf(folder, newest), holder));
+            "epoch="
+                + generation
+                + " (expected "
+                + newest
+                + "): another server has taken this run over, "
+                + nameOf(folder, newest)
+                + "; this one, "
+                + holder
+                + ", must stop");
       }
     }
   }

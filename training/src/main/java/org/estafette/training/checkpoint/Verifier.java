@@ -76,9 +76,11 @@ final class Verifier {
       if (CheckpointStore.isVersion(folder) && !folder.endsWith(name)) {
         problem(
             Manifest.NAME,
-            String.format(
-                "version=%s does not match the folder's name (expected a folder named %s)",
-                manifest.version(), name));
+            "version="
+                + manifest.version()
+                + " does not match the folder's name (expected a folder named "
+                + name
+                + ")");
       }
       return manifest;
     } catch (NoSuchFileException e) {

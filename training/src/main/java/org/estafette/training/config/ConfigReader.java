@@ -110,9 +110,11 @@ public final class ConfigReader {
     for (String top : own.root().keySet()) {
       if (!top.equals(ROOT) && !top.equals("akka")) {
         throw new ConfigException(
-            String.format(
-                "unknown key %s (%s); a run's keys belong in the section 'estafette { … }'",
-                top, own.root().get(top).origin().description()));
+            "unknown key "
+                + top
+                + " ("
+                + own.root().get(top).origin().description()
+                + "); a run's keys belong in the section 'estafette { … }'");
       }
     }
     Settings all = Settings.of(own, ofRun ? Source.BEGUN_RUN : Source.USER);

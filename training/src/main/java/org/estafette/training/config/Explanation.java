@@ -55,11 +55,11 @@ public final class Explanation {
         .skip(1)
         .forEach(s ->
             lines.add(
-                String.format(
-                    "  replaces  %s from %s%s",
-                    shown(key, s.value()),
-                    source(s),
-                    reason(s).map(why -> ": " + why).orElse(""))));
+                "  replaces  "
+                    + shown(key, s.value())
+                    + " from "
+                    + source(s)
+                    + reason(s).map(why -> ": " + why).orElse("")));
     config
         .settings()
         .in(ChosenMethods.asOption(key))

@@ -151,10 +151,15 @@ public final class NodeSettings {
     if (Extensions.all(SectionProvider.class).stream().anyMatch(one -> one.mustAgree(key))) {
       // To go on would send what its owner may believe to be protected.
       throw new ConfigException(
-          String.format(
-              "this node sets %s = %s (expected %s, as in the run): %s, so leave it out or have the"
-                  + " run started with it",
-              key, own, shown, why));
+          "this node sets "
+              + key
+              + " = "
+              + own
+              + " (expected "
+              + shown
+              + ", as in the run): "
+              + why
+              + ", so leave it out or have the run started with it");
     }
     cautions.accept(
         Notice.caution(key + " = " + own + " is not used: " + why + "; the run has " + shown));
@@ -175,10 +180,13 @@ public final class NodeSettings {
     if (batch != wanted || (own.has(ACCUMULATE) && accumulate != step / batch)) {
       cautions.accept(
           Notice.caution(
-              String.format(
-                  "a step of this run has %s samples on every node, so this one uses model.batch ="
-                      + " %s and model.accumulate = %s",
-                  step, batch, step / batch)));
+              "a step of this run has "
+                  + step
+                  + " samples on every node, so this one uses"
+                  + " model.batch = "
+                  + batch
+                  + " and model.accumulate = "
+                  + step / batch));
     }
     String why = "a step has the same samples on every node";
     return own.withDerived(BATCH, batch, why).withDerived(ACCUMULATE, step / batch, why);

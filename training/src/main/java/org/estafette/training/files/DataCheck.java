@@ -81,12 +81,13 @@ public final class DataCheck {
       if (!isOnlyOutput(change, reading)) {
         if (recorded != null && change.hasSameFiles(recorded, now) && readsAlike(before, config)) {
           throw new ConfigException(
-              String.format(
-                  "the run in %s would now get other tokens from %s (expected the same, as neither"
-                      + " files nor settings have changed); if the text is not UTF-8, set"
-                      + " data.encoding to what the run began with, and otherwise start a new run"
-                      + " from the checkpoint with --model",
-                  folder.path(), DataChange.reread(recorded, now)));
+              "the run in "
+                  + folder.path()
+                  + " would now get other tokens from "
+                  + DataChange.reread(recorded, now)
+                  + " (expected the same, as neither files nor settings have changed); if the text"
+                  + " is not UTF-8, set data.encoding to what the run began with, and otherwise"
+                  + " start a new run from the checkpoint with --model");
         }
         if (occasion != Occasion.RESUME) {
           throw refusal(change, occasion, folder, config, parts.dataset());
@@ -198,23 +199,25 @@ public final class DataCheck {
       DataChange change, Occasion occasion, RunFolder folder, RunConfig config, Dataset dataset) {
     if (occasion == Occasion.TRIAL) {
       return new ConfigException(
-          String.format(
-              "the trial in %s had other data: %s (expected no change, so that the trials compare);"
-                  + " put the data back as it was, or begin a new sweep",
-              folder.path(), change.what()));
+          "the trial in "
+              + folder.path()
+              + " had other data: "
+              + change.what()
+              + " (expected no change, so that the trials compare); put the data back as it was, or"
+              + " begin a new sweep");
     }
     String otherwise =
         occasion == Occasion.FINISHED || isFixed(change, config, dataset)
             ? "choose another --out for a run on the new data"
             : "add --resume to `estafette train` to go on with the new data";
     return new ConfigException(
-        String.format(
-            "the run in %s%s other data: %s (expected no change); put the data back as it was, or"
-                + " %s",
-            folder.path(),
-            occasion == Occasion.FINISHED ? " has finished on" : " was trained on",
-            change.what(),
-            otherwise));
+        "the run in "
+            + folder.path()
+            + (occasion == Occasion.FINISHED ? " has finished on" : " was trained on")
+            + " other data: "
+            + change.what()
+            + " (expected no change); put the data back as it was, or "
+            + otherwise);
   }
 
   /** The tokens of the checkpoint from which the run goes on. */

@@ -90,10 +90,12 @@ final class Download {
       throw cache.unusable(Objects.requireNonNull(e.getCause()));
     } catch (FileNotFoundException e) {
       throw new ConfigException(
-          String.format(
-              "cannot fetch the run's %s: %s; restore it there, or give a copy of it as it was with"
-                  + " %s",
-              part.label, VisibleText.messageOf(e), part.option));
+          "cannot fetch the run's "
+              + part.label
+              + ": "
+              + VisibleText.messageOf(e)
+              + "; restore it there, or give a copy of it as it was with "
+              + part.option);
     }
   }
 
@@ -220,10 +222,13 @@ final class Download {
     if (!isRight(
         index, PartialFile.fetch(transfer, entry.partial(index), target(index), retries))) {
       throw new ConfigException(
-          String.format(
-              "%s of the run's %s arrived twice with another content (expected SHA-256 %s); check"
-                  + " that file on the coordinator, or give a copy with %s",
-              name, part.label, file.sha256(), part.option));
+          name
+              + " of the run's "
+              + part.label
+              + " arrived twice with another content (expected SHA-256 "
+              + file.sha256()
+              + "); check that file on the coordinator, or give a copy with "
+              + part.option);
     }
   }
 }

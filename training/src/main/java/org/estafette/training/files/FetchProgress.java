@@ -52,13 +52,16 @@ final class FetchProgress {
       notices.accept(
           Notice.of(
               Label.FETCHING,
-              String.format(
-                  "%s: %s %% of %s at %s/s, %s left",
-                  what,
-                  100 * (before + sum) / total,
-                  Sizes.bytes(total),
-                  Sizes.bytes((long) rate),
-                  Sizes.seconds((total - before - sum) / rate))));
+              what
+                  + ": "
+                  + 100 * (before + sum) / total
+                  + " % of "
+                  + Sizes.bytes(total)
+                  + " at "
+                  + Sizes.bytes((long) rate)
+                  + "/s, "
+                  + Sizes.seconds((total - before - sum) / rate)
+                  + " left"));
     }
   }
 

@@ -112,30 +112,40 @@ final class FileCache {
 
   private ConfigException beyondBound(long needed, long busy, IOException cause) {
     return new ConfigException(
-        String.format(
-            "the files to fetch have %s%s (expected at most files.cache-size = %s); allow more with"
-                + " --set files.cache-size=%sGB, or bring copies with --base and --data",
-            Sizes.bytes(needed),
-            busy == 0 ? "" : ", and other nodes use " + Sizes.bytes(busy) + " of the cache",
-            Sizes.bytes(bound),
-            Math.ceilDiv(needed + busy, 1_000_000_000)),
+        "the files to fetch have "
+            + Sizes.bytes(needed)
+            + (busy == 0 ? "" : ", and other nodes use " + Sizes.bytes(busy) + " of the cache")
+            + " (expected at most files.cache-size = "
+            + Sizes.bytes(bound)
+            + "); allow more with --set files.cache-size="
+            + Math.ceilDiv(needed + busy, 1_000_000_000)
+            + "GB, or bring copies with --base and --data",
         cause);
   }
 
   private ConfigException beyondDisk(long needed, long free, IOException cause) {
     return new ConfigException(
-        String.format(
-            "the disk of %s has room for %s (expected %s for the files to fetch); free some, or set"
-                + " %s to a folder on another disk",
-            folder, Sizes.bytes(free), Sizes.bytes(needed), UserCache.VARIABLE),
+        "the disk of "
+            + folder
+            + " has room for "
+            + Sizes.bytes(free)
+            + " (expected "
+            + Sizes.bytes(needed)
+            + " for the files to fetch); free some, or set "
+            + UserCache.VARIABLE
+            + " to a folder on another disk",
         cause);
   }
 
   ConfigException unusable(IOException cause) {
     return new ConfigException(
-        String.format(
-            "cannot keep the run's files in %s: %s; set %s to a folder that can be written",
-            folder, UserCache.reason(cause), UserCache.VARIABLE),
+        "cannot keep the run's files in "
+            + folder
+            + ": "
+            + UserCache.reason(cause)
+            + "; set "
+            + UserCache.VARIABLE
+            + " to a folder that can be written",
         cause);
   }
 }

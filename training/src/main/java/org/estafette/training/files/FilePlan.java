@@ -80,10 +80,11 @@ final class FilePlan {
     int own = given.data().paths().size();
     if (run > 0 && run != own) {
       String text =
-          String.format(
-              "this node has %s --data and the run has %s, so it uses its data as its own; that"
-                  + " stays on this machine",
-              own, run);
+          "this node has "
+              + own
+              + " --data and the run has "
+              + run
+              + ", so it uses its data as its own; that stays on this machine";
       steps.add(new Step(Part.DATA, Action.OWN, text, null, null));
       return;
     }
@@ -238,17 +239,20 @@ final class FilePlan {
   private static String missing(Part part, ListedPart listed, String differs) {
     String reason = VisibleText.of(listed.reason());
     if (listed.offer() == Offer.CHANGED) {
-      return String.format(
-          "the run's %s can neither be checked nor fetched: %s; stop the run there, and resume it"
-              + " with the files that it is to have",
-          part.label, reason);
+      return "the run's "
+          + part.label
+          + " can neither be checked nor fetched: "
+          + reason
+          + "; stop the run there, and resume it with the files that it is to have";
     }
-    return String.format(
-        "%s, and the coordinator does not serve it: %s; bring %s with %s PATH",
-        differs.isEmpty() ? "this node lacks the run's " + part.label : differs,
-        reason,
-        part.isData() ? "a copy, or data of this node's own," : "a copy",
-        part.option);
+    return (differs.isEmpty() ? "this node lacks the run's " + part.label : differs)
+        + ", and the coordinator does not serve it: "
+        + reason
+        + "; bring "
+        + (part.isData() ? "a copy, or data of this node's own," : "a copy")
+        + " with "
+        + part.option
+        + " PATH";
   }
 
   private void moveToCache(Part part, ListedPart listed) {

@@ -163,10 +163,11 @@ public final class OutdatedCopies {
       Retries.checkInterrupt();
       notices.accept(
           Notice.caution(
-              String.format(
-                  "the cache cannot record that %s is a copy (%s), so a run on other data may take"
-                      + " it for this node's own",
-                  VisibleText.of(copy.root().toString()), UserCache.reason(e))));
+              "the cache cannot record that "
+                  + VisibleText.of(copy.root().toString())
+                  + " is a copy ("
+                  + UserCache.reason(e)
+                  + "), so a run on other data may take it for this node's own"));
     }
   }
 

@@ -82,10 +82,11 @@ final class InvitationText {
     int length = HEAD + digits.length();
     if (length > MAX_LENGTH) {
       throw new ConfigException(
-          String.format(
-              "an invitation with these addresses has %s characters (expected at most %s); name"
-                  + " fewer or shorter ones",
-              length, MAX_LENGTH));
+          "an invitation with these addresses has "
+              + length
+              + " characters (expected at most "
+              + MAX_LENGTH
+              + "); name fewer or shorter ones");
     }
     return PREFIX
         + DIGITS.charAt(length / DIGITS.length())
@@ -121,10 +122,11 @@ final class InvitationText {
     if (!text.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {
       throw text.matches("est[2-9].*")
           ? new ConfigException(
-              String.format(
-                  "the invitation begins with %s (expected %s); if a newer release of Estafette"
-                      + " made it, install that release here",
-                  text.substring(0, PREFIX.length()), PREFIX))
+              "the invitation begins with "
+                  + text.substring(0, PREFIX.length())
+                  + " (expected "
+                  + PREFIX
+                  + "); if a newer release of Estafette made it, install that release here")
           : damaged("lacks its beginning (expected " + PREFIX + "…)");
     }
     if (text.contains("…") || text.contains("...")) {

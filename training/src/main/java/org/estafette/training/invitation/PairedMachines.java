@@ -339,10 +339,13 @@ public final class PairedMachines {
 
   /** What to tell the user about {@link Seen#twins}. */
   public static String explainTwins(Issued machine, List<String> hosts) {
-    return String.format(
-        "%s machines (%s) use the secret of %s, as after cloning a disk, so they are listed and"
-            + " removed as one; give each clone a new invitation from `estafette machines invite`",
-        hosts.size(), String.join(", ", hosts), machine.label());
+    return hosts.size()
+        + " machines ("
+        + String.join(", ", hosts)
+        + ") use the secret of "
+        + machine.label()
+        + ", as after cloning a disk, so they are listed and removed as one; give each clone a new"
+        + " invitation from `estafette machines invite`";
   }
 
   /** By the ids of machines and lines. A damaged file counts as empty: the next run replaces it. */

@@ -22,10 +22,12 @@ final class UserSettings {
 
   static IOException unusable(Path place, IOException cause) {
     return new IOException(
-        String.format(
-            "%s cannot be used: %s (expected a place that this user can write); %s names another"
-                + " folder",
-            place, UserCache.reason(cause), VARIABLE),
+        place
+            + " cannot be used: "
+            + UserCache.reason(cause)
+            + " (expected a place that this user can write); "
+            + VARIABLE
+            + " names another folder",
         cause);
   }
 }

@@ -135,9 +135,11 @@ public record MemoryFit(Function<RunSize, MemoryNeed> needs, MemoryNeed room) {
     List<String> changes = new ArrayList<>();
     if (size.batch() != wanted.batch()) {
       changes.add(
-          String.format(
-              "a step is made of %s batches of %s (model.accumulate)",
-              size.step() / size.batch(), size.batch()));
+          "a step is made of "
+              + size.step() / size.batch()
+              + " batches of "
+              + size.batch()
+              + " (model.accumulate)");
     }
     if (size.recompute() != wanted.recompute()) {
       changes.add("activations are recomputed in the backward pass (model.recompute)");

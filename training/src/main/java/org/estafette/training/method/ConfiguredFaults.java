@@ -37,12 +37,14 @@ public final class ConfiguredFaults {
     for (String name : plan.all().flatMap(fault -> FaultKind.names(fault).stream()).toList()) {
       if (!names.contains(name)) {
         throw new ConfigException(
-            String.format(
-                "a fault names %s, which this simulation never has (expected %s%sworker-%s)",
-                name,
-                server ? "server, or " : "",
-                workers > 1 ? "worker-0 to " : "",
-                Math.max(0, workers - 1)));
+            "a fault names "
+                + name
+                + ", which this simulation never has (expected "
+                + (server ? "server, or " : "")
+                + (workers > 1 ? "worker-0 to " : "")
+                + "worker-"
+                + Math.max(0, workers - 1)
+                + ")");
       }
     }
   }

@@ -153,18 +153,25 @@ public final class ConfiguredGraph {
       case Advice.Warning w -> notices.accept(Notice.caution(w.reason() + "; " + w.remedy()));
       case Advice.Refused r ->
           throw new ConfigException(
-              String.format(
-                  "%s of %s workers cannot start: %s. Remedy: %s",
-                  config.strategy(), config.workers().count(), r.reason(), r.remedy()));
+              config.strategy()
+                  + " of "
+                  + config.workers().count()
+                  + " workers cannot start: "
+                  + r.reason()
+                  + ". Remedy: "
+                  + r.remedy());
     }
   }
 
   /** Describes the graph for users, with its spectral gap or relay delay. */
   public static String describe(RunConfig config) {
     if (ConfiguredPeers.provider(config).graphNeeds() instanceof GraphRequirements.OwnGraph own) {
-      return String.format(
-          "%s of %s, which %s defines itself",
-          own.kind(), config.workers().count(), config.peers().method().name());
+      return own.kind()
+          + " of "
+          + config.workers().count()
+          + ", which "
+          + config.peers().method().name()
+          + " defines itself";
     }
     Graph graph = graph(config);
     if (graph.size() == 1 && !hasGivenEdges(config)) {

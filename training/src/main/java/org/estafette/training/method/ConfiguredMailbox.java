@@ -44,10 +44,11 @@ public final class ConfiguredMailbox {
     String name = name(config);
     if (config.mailbox().isOfPeers() && !config.withoutServer()) {
       throw new ConfigException(
-          String.format(
-              "estafette.mailbox = %s, with strategy = %s (expected gossip or relay: a PeerMailbox"
-                  + " runs in workers without a server)",
-              name, config.strategy()));
+          "estafette.mailbox = "
+              + name
+              + ", with strategy = "
+              + config.strategy()
+              + " (expected gossip or relay: a PeerMailbox runs in workers without a server)");
     }
     if (namesClass(config)) {
       return instance(config) instanceof UpdateQueue own ? own : new FifoQueue(options);
@@ -66,10 +67,11 @@ public final class ConfiguredMailbox {
         && !name.equals(config.strategyKind().toString())
         && name.equals(ConfiguredPeers.asynchronous(config) ? "relay" : "gossip")) {
       throw new ConfigException(
-          String.format(
-              "estafette.mailbox = %s, with strategy = %s (expected only one of them, as each is a"
-                  + " method)",
-              name, config.strategy()));
+          "estafette.mailbox = "
+              + name
+              + ", with strategy = "
+              + config.strategy()
+              + " (expected only one of them, as each is a method)");
     }
     return UserClasses.call("mailbox", name, () -> provider.create(options));
   }

@@ -140,13 +140,14 @@ public final class ConfiguredMethods {
     Aggregation aggregation = MethodKind.AGGREGATION.create(rule, AggregationProvider::create);
     if (!config.server().outer().mean() && pushes < aggregation.least()) {
       throw new ConfigException(
-          String.format(
-              "estafette.outer.aggregation.rule = %s with %s%s; expected at least %s pushes (krum:"
-                  + " 2·byzantine + 3), or another rule",
-              rule.name(),
-              config.synchronous() ? "workers.count = " : "outer.period = ",
-              pushes,
-              aggregation.least()));
+          "estafette.outer.aggregation.rule = "
+              + rule.name()
+              + " with "
+              + (config.synchronous() ? "workers.count = " : "outer.period = ")
+              + pushes
+              + "; expected at least "
+              + aggregation.least()
+              + " pushes (krum: 2·byzantine + 3), or another rule");
     }
     return aggregation;
   }

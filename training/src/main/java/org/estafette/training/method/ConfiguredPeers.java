@@ -191,10 +191,11 @@ public final class ConfiguredPeers {
   public static void check(RunConfig config) {
     if (config.shards().count() < config.workers().count()) {
       throw new ConfigException(
-          String.format(
-              "estafette.shards.count = %s (expected at least workers.count = %s: without a server"
-                  + " each worker has a shard of its own)",
-              config.shards().count(), config.workers().count()));
+          "estafette.shards.count = "
+              + config.shards().count()
+              + " (expected at least workers.count = "
+              + config.workers().count()
+              + ": without a server each worker has a shard of its own)");
     }
     String section = config.strategyKind().toString();
     String method = kind(config).key();

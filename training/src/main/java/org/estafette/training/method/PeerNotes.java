@@ -27,10 +27,11 @@ public final class PeerNotes {
     for (int place = 0; place < places.size(); place++) {
       if (!isTaken.test(place)) {
         say.accept(
-            String.format(
-                "place %s of topology.places is kept for a node with --key %s, which has not"
-                    + " joined",
-                place, places.get(place)));
+            "place "
+                + place
+                + " of topology.places is kept for a node with --key "
+                + places.get(place)
+                + ", which has not joined");
       }
     }
   }

@@ -86,14 +86,19 @@ public final class FolderFormat {
         return false;
       }
       throw new ConfigException(
-          String.format(
-              "%s has format %s (expected at most %s): a later release has written this run;"
-                  + " upgrade Estafette to open it",
-              file, format, CURRENT));
+          file
+              + " has format "
+              + format
+              + " (expected at most "
+              + CURRENT
+              + "): a later release has written this run; upgrade Estafette to open it");
     }
     throw new ConfigException(
-        String.format(
-            "%s has format = %s (expected %s); put back the number that Estafette wrote",
-            file, number.render(ConfigRenderOptions.concise()), CURRENT));
+        file
+            + " has format = "
+            + number.render(ConfigRenderOptions.concise())
+            + " (expected "
+            + CURRENT
+            + "); put back the number that Estafette wrote");
   }
 }

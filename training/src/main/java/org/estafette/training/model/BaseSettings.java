@@ -98,12 +98,13 @@ public final class BaseSettings {
     }
     if (PortableTokenizer.isGarbledBeside(own, type) && !ModelFolder.hasAdapters(folder)) {
       throw new ConfigException(
-          String.format(
-              "the tokenizer %s is no byte-level BPE, and Transformers reads every tokenizer as one"
-                  + " beside a model of the type %s, so the trained model would get other tokens"
-                  + " there (expected a byte-level BPE); make one with `tokenizer train`, or take a"
-                  + " model of another type, such as llama",
-              tokenizer(config), type));
+          "the tokenizer "
+              + tokenizer(config)
+              + " is no byte-level BPE, and Transformers reads every tokenizer as one beside a"
+              + " model of the type "
+              + type
+              + ", so the trained model would get other tokens there (expected a byte-level BPE);"
+              + " make one with `tokenizer train`, or take a model of another type, such as llama");
     }
     return PortableTokenizer.beside(own, type).equals(own) ? "" : type;
   }

@@ -90,10 +90,11 @@ public final class DecisionMetrics {
         at,
         w.worker().toString(),
         Metric.Kind.NOTE,
-        String.format(
-            "%s local steps (%s tokens) no longer count and are assigned again, because a part of"
-                + " them has not reached the model",
-            w.steps(), w.tokens()),
+        w.steps()
+            + " local steps ("
+            + w.tokens()
+            + " tokens) no longer count and are assigned again, because a part of them has not"
+            + " reached the model",
         w.incarnation(),
         w.steps());
   }
@@ -103,9 +104,13 @@ public final class DecisionMetrics {
         at,
         w.worker().toString(),
         Metric.Kind.NOTE,
-        String.format(
-            "%s local steps (%s tokens) of round %s were discarded: %s",
-            w.steps(), w.tokens(), w.round(), w.reason()),
+        w.steps()
+            + " local steps ("
+            + w.tokens()
+            + " tokens) of round "
+            + w.round()
+            + " were discarded: "
+            + w.reason(),
         w.incarnation(),
         w.steps());
   }
@@ -115,10 +120,11 @@ public final class DecisionMetrics {
         at,
         r.worker(),
         Metric.Kind.NOTE,
-        String.format(
-            "neighbours are now %s (epoch %s)",
-            r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", ")),
-            r.generation()));
+        "neighbours are now "
+            + r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", "))
+            + " (epoch "
+            + r.generation()
+            + ")");
   }
 
   private static Metric.WorkerEvent line(

@@ -475,9 +475,12 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         Double silent = statistics.overdue(at);
         if (silent != null) {
           warnings.add(
-              String.format(
-                  "%s on %s is overdue: no push for %s s",
-                  worker, statistics.place(), Math.round(silent)));
+              worker
+                  + " on "
+                  + statistics.place()
+                  + " is overdue: no push for "
+                  + Math.round(silent)
+                  + " s");
         }
       });
     }

@@ -664,9 +664,13 @@ public final class RunMonitor {
       event(
           at,
           Metric.RunKind.NOTE,
-          String.format(
-              "some figures of %s are not shown (expected at most %s names in a run, each %s)",
-              worker, Figures.MOST, Figures.NAMES));
+          "some figures of "
+              + worker
+              + " are not shown (expected at most "
+              + Figures.MOST
+              + " names in a run, each "
+              + Figures.NAMES
+              + ")");
     }
   }
 

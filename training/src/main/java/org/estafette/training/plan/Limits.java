@@ -29,10 +29,11 @@ final class Limits {
                 .filter(key -> !config.hasDefault(key))
                 .findFirst()
                 .map(key ->
-                    String.format(
-                        "%s with a streamed text, of which all workers share all in one order"
-                            + " (expected no %s, or data.stream = off)",
-                        key, key)));
+                    key
+                        + " with a streamed text, of which all workers share all in one order"
+                        + " (expected no "
+                        + key
+                        + ", or data.stream = off)"));
   }
 
   static Optional<String> formOfData(RunPlan plan) {

@@ -62,9 +62,11 @@ record JoinRequest(
     int version = message.path("join").asInt();
     if (version != VERSION) {
       throw new IllegalArgumentException(
-          String.format(
-              "speaks version %s of the protocol (expected %s; is its client from this release?)",
-              message.path("join"), VERSION));
+          "speaks version "
+              + message.path("join")
+              + " of the protocol (expected "
+              + VERSION
+              + "; is its client from this release?)");
     }
     List<Tensor> tensors = new ArrayList<>();
     Set<String> names = new HashSet<>();

@@ -125,11 +125,12 @@ public final class EngineInstall {
       lines.add(
           Notice.of(
               Label.SIZE,
-              String.format(
-                  "about %s to download, and %s on the disk%s",
-                  Sizes.bytes(choice.size().download()),
-                  Sizes.bytes(choice.size().disk()),
-                  free > 0 ? ", which has " + Sizes.bytes(free) + " free" : "")));
+              "about "
+                  + Sizes.bytes(choice.size().download())
+                  + " to download, and "
+                  + Sizes.bytes(choice.size().disk())
+                  + " on the disk"
+                  + (free > 0 ? ", which has " + Sizes.bytes(free) + " free" : "")));
     }
     return lines;
   }
@@ -187,10 +188,14 @@ public final class EngineInstall {
     // Some network file systems report no size at all.
     if (free > 0 && needed > free) {
       throw new IOException(
-          String.format(
-              "the engine needs about %s, but the disk of %s has %s free; make room, or name"
-                  + " another folder in %s",
-              Sizes.bytes(needed), cache.folder(), Sizes.bytes(free), UserCache.VARIABLE));
+          "the engine needs about "
+              + Sizes.bytes(needed)
+              + ", but the disk of "
+              + cache.folder()
+              + " has "
+              + Sizes.bytes(free)
+              + " free; make room, or name another folder in "
+              + UserCache.VARIABLE);
     }
   }
 
@@ -203,9 +208,13 @@ public final class EngineInstall {
       Files.createDirectories(folder.setup());
     } catch (IOException e) {
       throw new IOException(
-          String.format(
-              "cannot write in %s (%s); %s can name another folder",
-              cache.folder(), UserCache.reason(e), UserCache.VARIABLE),
+          "cannot write in "
+              + cache.folder()
+              + " ("
+              + UserCache.reason(e)
+              + "); "
+              + UserCache.VARIABLE
+              + " can name another folder",
           e);
     }
     Runnable waiting =
@@ -281,11 +290,11 @@ public final class EngineInstall {
         steps.run(uv.withSystemPython(), () -> {});
       } catch (InstallSteps.Failed system) {
         throw new IOException(
-            String.format(
-                "Python could not be fetched, and the system has none (expected %s):\n"
-                    + "%s\n"
-                    + "Install one, or name a mirror in UV_PYTHON_INSTALL_MIRROR",
-                Uv.OTHER_PYTHONS, own.getMessage()),
+            "Python could not be fetched, and the system has none (expected "
+                + Uv.OTHER_PYTHONS
+                + "):\n"
+                + own.getMessage()
+                + "\nInstall one, or name a mirror in UV_PYTHON_INSTALL_MIRROR",
             system);
       }
       String reason = String.valueOf(own.getMessage()).lines().toList().getLast().strip();

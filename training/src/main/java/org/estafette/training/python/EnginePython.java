@@ -59,10 +59,11 @@ public final class EnginePython {
           seen.isEmpty()
               ? "there is no Python in an active environment or on the PATH"
               : seen.stream().map(Interpreter::describe).collect(Collectors.joining("; "));
-      return String.format(
-          "the PyTorch engine is not installed: %s. `estafette engine install` installs it, or %s"
-              + " names a Python that has the libraries",
-          looked, VARIABLE);
+      return "the PyTorch engine is not installed: "
+          + looked
+          + ". `estafette engine install` installs it, or "
+          + VARIABLE
+          + " names a Python that has the libraries";
     }
   }
 
@@ -131,12 +132,12 @@ public final class EnginePython {
     if (!found.isUsable()) {
       throw PlainCause.attach(
           new ConfigException(
-              String.format(
-                  "%s; expected a Python with %s. Install these there, or unset %s and run"
-                      + " `estafette engine install`",
-                  found.describe(),
-                  Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" ")),
-                  VARIABLE)),
+              found.describe()
+                  + "; expected a Python with "
+                  + Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" "))
+                  + ". Install these there, or unset "
+                  + VARIABLE
+                  + " and run `estafette engine install`"),
           "the Python that it has chosen for PyTorch cannot be used");
     }
     return found;

@@ -113,12 +113,16 @@ public final class ChartImage {
       text(left + 26, legend + 4, "start", series.name());
       left += width;
     }
-    return String.format(
-        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %s %s' width='%s'"
-            + " style='max-width:100%%' font-family='sans-serif' font-size='13'>\n"
-            + "<rect width='100%%' height='100%%' fill='white'/>\n"
-            + "%s</svg>\n",
-        WIDTH, legend + 18, WIDTH, svg);
+    return "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 "
+        + WIDTH
+        + " "
+        + (legend + 18)
+        + "' width='"
+        + WIDTH
+        + "' style='max-width:100%' font-family='sans-serif' font-size='13'>\n"
+        + "<rect width='100%' height='100%' fill='white'/>\n"
+        + svg
+        + "</svg>\n";
   }
 
   private List<String> points(List<@Nullable Double> values) {

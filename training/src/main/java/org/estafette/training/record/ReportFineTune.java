@@ -33,9 +33,11 @@ final class ReportFineTune {
               best.score() != null
                   ? "The highest held-out score of a trained model was "
                       + RewardText.score(best.score())
-                  : String.format(
-                      " It was lowest, at %s, after %s tokens",
-                      NumberFormats.loss(best.loss()), NumberFormats.count(best.tokens())))
+                  : " It was lowest, at "
+                      + NumberFormats.loss(best.loss())
+                      + ", after "
+                      + NumberFormats.count(best.tokens())
+                      + " tokens")
           .raw(". That model is in <code>")
           .text(best.checkpoint())
           .raw("</code>, and commands take it as <code>")

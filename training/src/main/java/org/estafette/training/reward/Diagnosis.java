@@ -159,12 +159,13 @@ final class Diagnosis {
       caution(
           Finding.COLLAPSED,
           () ->
-              String.format(
-                  "the model has collapsed to one answer, which it gave to each of the last %s"
-                      + " problems: %s\n"
-                      + "check whether the reward favours it; otherwise lower --lr, raise"
-                      + " --temperature, or set rewards.beta",
-                  WINDOW, quoted(first)));
+              "the model has collapsed to one answer, which it gave to each of the last "
+                  + WINDOW
+                  + " problems: "
+                  + quoted(first)
+                  + "\n"
+                  + "check whether the reward favours it; otherwise lower --lr, raise"
+                  + " --temperature, or set rewards.beta");
     }
   }
 

@@ -97,9 +97,11 @@ public final class MachinePlanner {
     return least.need().gpu() <= machine.gpuFree()
         ? Optional.empty()
         : Optional.of(
-            String.format(
-                "the GPU is too small: %s are needed and %s are free",
-                MemoryNeed.gigabytes(least.need().gpu()), MemoryNeed.gigabytes(machine.gpuFree())));
+            "the GPU is too small: "
+                + MemoryNeed.gigabytes(least.need().gpu())
+                + " are needed and "
+                + MemoryNeed.gigabytes(machine.gpuFree())
+                + " are free");
   }
 
   private Optional<OtherFit> asked() {

@@ -80,12 +80,15 @@ public final class Rewards implements Judge {
         Question first = problems.questions().getFirst();
         throw PlainCause.attach(
             new ConfigException(
-                String.format(
-                    "--reward %s suits no problem: the expected answer in %s has %s (expected one"
-                        + " to compare with); name its field with --fields completion=FIELD. Only"
-                        + " FILE.py:FUNCTION and a regex:PATTERN without a capturing group need"
-                        + " none",
-                    part.name(), VisibleText.of(first.place()), lack.apply(first))),
+                "--reward "
+                    + part.name()
+                    + " suits no problem: the expected answer in "
+                    + VisibleText.of(first.place())
+                    + " has "
+                    + lack.apply(first)
+                    + " (expected one to compare with); name its field with --fields"
+                    + " completion=FIELD. Only FILE.py:FUNCTION and a regex:PATTERN without a"
+                    + " capturing group need none"),
             "a reward suits none of its problems");
       }
     }

@@ -81,17 +81,23 @@ final class KeyInspector {
             : "; `estafette keys create --force` creates a new authority";
     if (now.isBefore(c.from())) {
       problems.add(
-          String.format(
-              "%s is not valid before %s (now %s); set this machine's clock, or that of the one"
-                  + " that made the keys",
-              what, c.from(), now));
+          what
+              + " is not valid before "
+              + c.from()
+              + " (now "
+              + now
+              + "); set this machine's clock, or that of the one that made the keys");
     } else if (now.isAfter(c.until())) {
       problems.add(what + " expired on " + c.until() + " (now " + now + ")" + remedy);
     } else if (now.plus(SOON).isAfter(c.until())) {
       warnings.add(
-          String.format(
-              "%s expires on %s, in %s days%s",
-              what, c.until(), Duration.between(now, c.until()).toDays(), remedy));
+          what
+              + " expires on "
+              + c.until()
+              + ", in "
+              + Duration.between(now, c.until()).toDays()
+              + " days"
+              + remedy);
     }
   }
 
@@ -110,12 +116,12 @@ final class KeyInspector {
     X509Certificate last = chain.getLast();
     if (!authorities.isEmpty() && authorities.stream().noneMatch(a -> signed(a, last))) {
       problems.add(
-          String.format(
-              "%s was issued by %s, which is not in %s (expected both files from the same"
-                  + " `estafette keys create`)",
-              folder.resolve(KeyFiles.CERTIFICATE),
-              CertificateInfo.printable(last.getIssuerX500Principal()),
-              folder.resolve(KeyFiles.CA_CERTIFICATE)));
+          folder.resolve(KeyFiles.CERTIFICATE)
+              + " was issued by "
+              + CertificateInfo.printable(last.getIssuerX500Principal())
+              + ", which is not in "
+              + folder.resolve(KeyFiles.CA_CERTIFICATE)
+              + " (expected both files from the same `estafette keys create`)");
     }
   }
 

@@ -81,10 +81,13 @@ public final class NodeTls {
           return null;
         }
         return new SSLException(
-            String.format(
-                "the %s has a certificate for %s (expected at least one name of %s: all nodes of a"
-                    + " cluster share a name)",
-                who, theirs.stream().map(CertificateInfo::printable).toList(), ours));
+            "the "
+                + who
+                + " has a certificate for "
+                + theirs.stream().map(CertificateInfo::printable).toList()
+                + " (expected at least one name of "
+                + ours
+                + ": all nodes of a cluster share a name)");
       }
       return new SSLException("the " + who + " presented no X.509 certificate");
     } catch (SSLPeerUnverifiedException e) {

@@ -142,9 +142,11 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
   private static void check(Packet packet) {
     if (packet.head().length > Packet.MAX_HEAD) {
       throw new IllegalArgumentException(
-          String.format(
-              "a packet's head has %s bytes (expected at most %s)",
-              packet.head().length, Packet.MAX_HEAD));
+          "a packet's head has "
+              + packet.head().length
+              + " bytes (expected at most "
+              + Packet.MAX_HEAD
+              + ")");
     }
     Lease payload = packet.payload();
     if (payload != null && !(payload.vector() instanceof Float32Vector)) {

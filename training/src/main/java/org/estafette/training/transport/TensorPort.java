@@ -771,12 +771,12 @@ public final class TensorPort implements AutoCloseable {
           };
       if (!fits) {
         throw new IllegalStateException(
-            String.format(
-                "%s from %s%s (expected pushes and worker models at the server, global models and"
-                    + " neighbours' messages at a worker)",
-                update.getClass().getSimpleName(),
-                update.header().sender(),
-                toServer ? " to the server" : " to a worker"));
+            update.getClass().getSimpleName()
+                + " from "
+                + update.header().sender()
+                + (toServer ? " to the server" : " to a worker")
+                + " (expected pushes and worker models at the server, global models and neighbours'"
+                + " messages at a worker)");
       }
     }
 

@@ -265,8 +265,10 @@ public final class Payloads {
       return codec;
     }
     throw new UnreadableUpdateException(
-        String.format(
-            "payload encoded with codec %s (expected one of %s)",
-            encoding, String.join(", ", readable())));
+        "payload encoded with codec "
+            + encoding
+            + " (expected one of "
+            + String.join(", ", readable())
+            + ")");
   }
 }

@@ -22,8 +22,11 @@ public record PathShape(List<Integer> choices) {
     double paths = choices.stream().mapToDouble(n -> n).reduce(1, (a, b) -> a * b);
     if (choices.isEmpty() || choices.stream().anyMatch(n -> n < 1) || paths > MOST_PATHS) {
       throw new IllegalArgumentException(
-          "modules per level=%s (expected at least one each, and at most %s paths)"
-              .formatted(choices, MOST_PATHS));
+          "modules per level="
+              + choices
+              + " (expected at least one each, and at most "
+              + MOST_PATHS
+              + " paths)");
     }
   }
 

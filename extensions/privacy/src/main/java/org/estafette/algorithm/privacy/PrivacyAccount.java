@@ -24,8 +24,13 @@ public final class PrivacyAccount {
     public Rounds {
       if (!(noise > 0 && sampling > 0 && sampling <= 1 && count >= 0)) {
         throw new IllegalArgumentException(
-            "noise=%s, sampling=%s, count=%s (expected > 0, in (0, 1], >= 0)"
-                .formatted(noise, sampling, count));
+            "noise="
+                + noise
+                + ", sampling="
+                + sampling
+                + ", count="
+                + count
+                + " (expected > 0, in (0, 1], >= 0)");
       }
     }
 

@@ -59,8 +59,11 @@ public final class RegionNodeOptions implements OptionProvider.OfNode {
   public Settings settings() {
     if (member != null && server != null && !member.equals(server)) {
       throw new ConfigException(
-          "--region %s with --region-server %s (expected only one of them: a node is in one region)"
-              .formatted(member, server));
+          "--region "
+              + member
+              + " with --region-server "
+              + server
+              + " (expected only one of them: a node is in one region)");
     }
     String name = server != null ? server : member;
     String option = server != null ? "--region-server" : "--region";

@@ -43,8 +43,11 @@ final class SimulatedRegions implements SimulatedGroups {
     }
     if (count > workers) {
       throw new ConfigException(
-          "estafette.workers.count = %s with %s (expected at least one worker for each region)"
-              .formatted(workers, regions.setting()));
+          "estafette.workers.count = "
+              + workers
+              + " with "
+              + regions.setting()
+              + " (expected at least one worker for each region)");
     }
     this.length = setup.model().trained().length();
     SimulationSection simulation = setup.config().simulation();

@@ -15,7 +15,13 @@ final class Slowdowns {
   void add(double from, double until, double factor) {
     if (!(factor >= 1 && from <= until && Double.isFinite(until))) {
       throw new IllegalArgumentException(
-          "factor=%s from %s until %s (expected >= 1, and an end)".formatted(factor, from, until));
+          "factor="
+              + factor
+              + " from "
+              + from
+              + " until "
+              + until
+              + " (expected >= 1, and an end)");
     }
     periods.add(new Period(from, until, factor));
   }

@@ -19,8 +19,11 @@ public record ChannelScale(List<Double> means, List<Double> deviations) {
     deviations = List.copyOf(deviations);
     if (means.size() != deviations.size() || deviations.stream().anyMatch(d -> !(d > 0))) {
       throw new IllegalArgumentException(
-          "means=%s, deviations=%s (expected equal lengths, deviations > 0)"
-              .formatted(means, deviations));
+          "means="
+              + means
+              + ", deviations="
+              + deviations
+              + " (expected equal lengths, deviations > 0)");
     }
   }
 

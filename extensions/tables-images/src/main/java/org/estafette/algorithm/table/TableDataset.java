@@ -30,8 +30,13 @@ public final class TableDataset implements StoredRows, IndexedDataset {
       TableSchema schema, RowTable training, RowTable validation, RowShards shards) {
     if (training.width() != schema.width() || validation.width() != schema.width()) {
       throw new IllegalArgumentException(
-          "widths=%s, %s (expected the schema's, %s)"
-              .formatted(training.width(), validation.width(), schema.width()));
+          "widths="
+              + training.width()
+              + ", "
+              + validation.width()
+              + " (expected the schema's, "
+              + schema.width()
+              + ")");
     }
     if (validation.rows() < 1) {
       throw new IllegalArgumentException("no validation rows (expected at least one)");

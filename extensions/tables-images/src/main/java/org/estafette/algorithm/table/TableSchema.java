@@ -32,8 +32,13 @@ public final class TableSchema {
       checkDistinct("category of " + name, categories);
       if (!Double.isFinite(mean) || !Double.isFinite(deviation) || deviation <= 0) {
         throw new IllegalArgumentException(
-            "column %s has mean=%s, deviation=%s (expected finite numbers, and a deviation above 0)"
-                .formatted(name, mean, deviation));
+            "column "
+                + name
+                + " has mean="
+                + mean
+                + ", deviation="
+                + deviation
+                + " (expected finite numbers, and a deviation above 0)");
       }
     }
 
@@ -83,8 +88,11 @@ public final class TableSchema {
       List<Column> columns, List<Modality> groups, String label, List<String> classes) {
     if (columns.isEmpty() || classes.size() < 2) {
       throw new IllegalArgumentException(
-          "columns=%s, classes=%s (expected at least one column and two classes)"
-              .formatted(columns.size(), classes.size()));
+          "columns="
+              + columns.size()
+              + ", classes="
+              + classes.size()
+              + " (expected at least one column and two classes)");
     }
     this.columns = List.copyOf(columns);
     this.label = label;

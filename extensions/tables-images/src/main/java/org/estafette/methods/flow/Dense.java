@@ -14,8 +14,11 @@ public final class Dense {
   public Dense(double[][] weight, double[] bias) {
     if (weight.length == 0 || weight.length != bias.length) {
       throw new IllegalArgumentException(
-          "a weight of %s rows with %s biases (expected one for each row)"
-              .formatted(weight.length, bias.length));
+          "a weight of "
+              + weight.length
+              + " rows with "
+              + bias.length
+              + " biases (expected one for each row)");
     }
     this.weight = weight;
     this.bias = bias;

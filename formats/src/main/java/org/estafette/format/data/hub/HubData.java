@@ -371,8 +371,11 @@ public final class HubData {
    */
   private IOException choose(String seen, Collection<String> choices, List<String> example) {
     return new ModelFileException(
-        "%s (expected one of %s); name it as in %s"
-            .formatted(seen, listed(choices), new DataSetName(name.hub(), example)));
+        seen
+            + " (expected one of "
+            + listed(choices)
+            + "); name it as in "
+            + new DataSetName(name.hub(), example));
   }
 
   private static String listed(Collection<String> names) {

@@ -236,8 +236,11 @@ final class BlockCache {
         notices.accept(
             Notice.of(
                 Label.WAITING,
-                "for the next block of the corpus%s (%s s so far)"
-                    .formatted(cause, waited.toSeconds())));
+                "for the next block of the corpus"
+                    + cause
+                    + " ("
+                    + waited.toSeconds()
+                    + " s so far)"));
         due = waited.multipliedBy(4).plus(QUIET);
         told = true;
       }

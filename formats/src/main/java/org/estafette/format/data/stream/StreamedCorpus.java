@@ -201,8 +201,11 @@ public final class StreamedCorpus implements CorpusBlocks {
     List<Double> weights = request.get(TextRequest.WEIGHTS);
     if (!weights.isEmpty() && weights.size() != index.sources().size()) {
       throw new IllegalArgumentException(
-          "data.weights has %s numbers (expected %s, one for each --data)"
-              .formatted(weights.size(), index.sources().size()));
+          "data.weights has "
+              + weights.size()
+              + " numbers (expected "
+              + index.sources().size()
+              + ", one for each --data)");
     }
     return new StreamedText(
         corpus,

@@ -80,8 +80,11 @@ public final class TokenCache {
       Platform.current().ownerOnly().createFolders(folder);
     } catch (IOException e) {
       throw new IOException(
-          "cannot cache tokenized text in %s: %s; set data.cache to another folder"
-              .formatted(folder, UnreadableDataException.reason(e)),
+          "cannot cache tokenized text in "
+              + folder
+              + ": "
+              + UnreadableDataException.reason(e)
+              + "; set data.cache to another folder",
           e);
     }
     Runnable release = reserve(ready, about);

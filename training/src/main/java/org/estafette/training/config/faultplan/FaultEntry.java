@@ -33,12 +33,15 @@ final class FaultEntry {
     for (String key : section.keySet()) {
       if (!known.contains(key)) {
         problems.add(
-            String.format(
-                "unknown key %s.%s (%s); did you mean %s?",
-                path,
-                key,
-                section.get(key).origin().description(),
-                UnknownKeyCheck.nearest(key, new TreeSet<>(known))));
+            "unknown key "
+                + path
+                + "."
+                + key
+                + " ("
+                + section.get(key).origin().description()
+                + "); did you mean "
+                + UnknownKeyCheck.nearest(key, new TreeSet<>(known))
+                + "?");
       }
     }
     if (!problems.isEmpty()) {

@@ -160,9 +160,11 @@ public final class FaultFormat {
     if (PeerId.named(s.name("who")).isEmpty() || who.isServer()) {
       throw s.invalid(
           "who",
-          String.format(
-              "a worker, because %s has no %ss",
-              who.isServer() ? "the server" : "a node", part.name()));
+          "a worker, because "
+              + (who.isServer() ? "the server" : "a node")
+              + " has no "
+              + part.name()
+              + "s");
     }
     return new Fault.OfPart(part, (int) s.integer(part.name(), 0, LAST_PART), fault);
   }

@@ -84,9 +84,11 @@ public final class FaultPlanReader {
     for (String top : config.root().keySet()) {
       if (!top.equals("faults")) {
         throw new ConfigException(
-            String.format(
-                "unknown key %s (%s); a fault plan is a section 'faults { … }'",
-                top, config.root().get(top).origin().description()));
+            "unknown key "
+                + top
+                + " ("
+                + config.root().get(top).origin().description()
+                + "); a fault plan is a section 'faults { … }'");
       }
     }
     if (!(config.root().get("faults") instanceof ConfigObject root)) {

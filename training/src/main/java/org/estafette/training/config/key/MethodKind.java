@@ -254,10 +254,13 @@ public final class MethodKind<P extends MethodProvider> {
             && written.equals(method.getClass().getName())
             && !typed.test(kind.key)) {
           throw new ConfigException(
-              String.format(
-                  "the run has %s = %s (expected %s: an invited node takes a built-in method only"
-                      + " by its name)",
-                  kind.key, written, method.methodInfo().name()));
+              "the run has "
+                  + kind.key
+                  + " = "
+                  + written
+                  + " (expected "
+                  + method.methodInfo().name()
+                  + ": an invited node takes a built-in method only by its name)");
         }
       }
     }
@@ -333,9 +336,11 @@ public final class MethodKind<P extends MethodProvider> {
       if (!knows(name)) {
         throw v.invalid(
             key,
-            String.format(
-                "one of %s, or a class; did you mean %s?",
-                String.join(", ", methods.names()), NameSuggestion.nearest(name, methods.names())));
+            "one of "
+                + String.join(", ", methods.names())
+                + ", or a class; did you mean "
+                + NameSuggestion.nearest(name, methods.names())
+                + "?");
       }
       // A user's class. It is instantiated only by commands that need it, and checked then.
       return new MethodChoice(name, OptionValues.none(), own);

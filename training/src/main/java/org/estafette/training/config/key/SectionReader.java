@@ -73,9 +73,14 @@ public final class SectionReader implements OptionReader {
   public ConfigException invalid(String key, String expected) {
     var value = raw(key);
     return new ConfigException(
-        String.format(
-            "estafette.%s = %s (%s); expected %s",
-            key, value.unwrapped(), value.origin().description(), expected));
+        "estafette."
+            + key
+            + " = "
+            + value.unwrapped()
+            + " ("
+            + value.origin().description()
+            + "); expected "
+            + expected);
   }
 
   /** The value as written, even if it is null, which {@link Config#getValue} rejects. */

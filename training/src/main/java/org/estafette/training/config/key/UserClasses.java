@@ -49,10 +49,11 @@ public final class UserClasses {
           given + "; expected " + expected + "a class on the class path" + HELP);
     } catch (NoSuchMethodException | IllegalAccessException | InstantiationException e) {
       throw new ConfigException(
-          String.format(
-              "%s cannot be instantiated; expected a public class, not abstract, with a public"
-                  + " constructor (%s)",
-              given, names(parameters, ", ")));
+          given
+              + " cannot be instantiated; expected a public class, not abstract, with a public"
+              + " constructor ("
+              + names(parameters, ", ")
+              + ")");
     } catch (InvocationTargetException e) {
       throw failed(given + ": its constructor failed", e.getCause());
     } catch (ExceptionInInitializerError e) {

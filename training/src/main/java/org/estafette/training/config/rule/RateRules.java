@@ -94,9 +94,12 @@ final class RateRules {
               RATE,
               applies,
               run -> twoDigits(Math.min(limit, scale / run.model().width())),
-              String.format(
-                  "%s %s / width, at most %s, and this model's width is %%s",
-                  subject, scale, DecimalText.of(limit)))
+              subject
+                  + " "
+                  + scale
+                  + " / width, at most "
+                  + DecimalText.of(limit)
+                  + ", and this model's width is %s")
           .naming(run -> run.model().width());
     }
   }

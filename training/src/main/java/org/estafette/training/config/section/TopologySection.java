@@ -77,11 +77,14 @@ public record TopologySection(
       int first = places.indexOf(places.get(place));
       if (first != place) {
         throw new ConfigException(
-            String.format(
-                "estafette.topology.places names %s for the places %s and %s (expected one place"
-                    + " for each node); give every node a --key of its own, and call the workers of"
-                    + " one node KEY-0, KEY-1, …",
-                places.get(place), first, place));
+            "estafette.topology.places names "
+                + places.get(place)
+                + " for the places "
+                + first
+                + " and "
+                + place
+                + " (expected one place for each node); give every node a --key of its own, and"
+                + " call the workers of one node KEY-0, KEY-1, …");
       }
     }
     return places;

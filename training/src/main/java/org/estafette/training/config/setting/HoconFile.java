@@ -32,9 +32,13 @@ public final class HoconFile {
   public static Config parse(Path file, String what, String hint) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
       throw new ConfigException(
-          String.format(
-              "%s %s%s (expected a HOCON file%s)",
-              what, file, Files.exists(file) ? " cannot be read" : " does not exist", hint));
+          what
+              + " "
+              + file
+              + (Files.exists(file) ? " cannot be read" : " does not exist")
+              + " (expected a HOCON file"
+              + hint
+              + ")");
     }
     if (Secrets.areIn(file.toFile())) {
       throw new ConfigException(
@@ -93,10 +97,11 @@ public final class HoconFile {
 
   private static ConfigException notPlain(String what, String found) {
     return new ConfigException(
-        String.format(
-            "%s has %s (expected plain values); no release of Estafette sends that, so do not join"
-                + " this run",
-            what, found));
+        what
+            + " has "
+            + found
+            + " (expected plain values); no release of Estafette sends that, so do not join this"
+            + " run");
   }
 
   /** The library follows each kind of include itself unless the includer has its interface. */

@@ -49,10 +49,11 @@ record DeviceSettings(Optional<TorchDevices.Proved> proved, List<String> faults,
     }
     List<String> faults = new ArrayList<>(without.faults);
     faults.addFirst(
-        String.format(
-            "%sruns without %s, with which it failed the accuracy check (`estafette doctor"
-                + " --self-test` tries again)",
-            subject(device), device.optionsInWords()));
+        subject(device)
+            + "runs without "
+            + device.optionsInWords()
+            + ", with which it failed the accuracy check (`estafette doctor --self-test`"
+            + " tries again)");
     return new DeviceSettings(without.proved, faults, without.lost);
   }
 

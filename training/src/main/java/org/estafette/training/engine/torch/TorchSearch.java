@@ -225,11 +225,12 @@ public final class TorchSearch implements AutoCloseable {
               : seen.stream().filter(each -> each.isNamed(entry)).toList();
       if (meant.isEmpty()) {
         objections.add(
-            String.format(
-                "device=%s, but the PyTorch of %s has only %s",
-                entry,
-                python.path(),
-                seen.stream().map(TorchDevice::name).collect(Collectors.joining(", "))));
+            "device="
+                + entry
+                + ", but the PyTorch of "
+                + python.path()
+                + " has only "
+                + seen.stream().map(TorchDevice::name).collect(Collectors.joining(", ")));
         return List.of();
       }
       named.addAll(meant);

@@ -226,10 +226,11 @@ final class TorchSession implements AutoCloseable {
                   ? "a shorter --context,"
                   : "a shorter --context, a smaller model.base,";
       throw new DeviceMemoryException(
-          String.format(
-              "%s is out of memory despite all savings (expected %s or a device with more memory):"
-                  + " %s",
-              device.describe(), remedy, cause.getMessage()));
+          device.describe()
+              + " is out of memory despite all savings (expected "
+              + remedy
+              + " or a device with more memory): "
+              + cause.getMessage());
     }
     notices.accept(
         Notice.caution(
@@ -286,10 +287,12 @@ final class TorchSession implements AutoCloseable {
     } else {
       notices.accept(
           Notice.caution(
-              String.format(
-                  "this model's results are not finite with %s, so %s drops that setting and"
-                      + " repeats the work, which may take more time and memory",
-                  device.optionsInWords(), device.inWords())));
+              "this model's results are not finite with "
+                  + device.optionsInWords()
+                  + ", so "
+                  + device.inWords()
+                  + " drops that setting and repeats the work, which may take more time and"
+                  + " memory"));
       device = device.withoutOptions();
     }
     // The other replicas need a model, even if this request is cancelled.

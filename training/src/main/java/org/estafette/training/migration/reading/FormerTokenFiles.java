@@ -137,9 +137,11 @@ final class FormerTokenFiles {
       if (tokens.width() != width) {
         throw new UnreadableDataException(
             tokens.file().toString(),
-            String.format(
-                "it has %s bytes per token (expected %s, as in the other files)",
-                tokens.width(), width));
+            "it has "
+                + tokens.width()
+                + " bytes per token (expected "
+                + width
+                + ", as in the other files)");
       }
     }
     List<MemorySegment> train = memory(training);
@@ -185,9 +187,11 @@ final class FormerTokenFiles {
       throw new UnreadableDataException(
           file.toString(),
           all.byteSize(),
-          String.format(
-              "unexpected end of file (expected %s tokens of %s bytes, according to its header)",
-              count, width),
+          "unexpected end of file (expected "
+              + count
+              + " tokens of "
+              + width
+              + " bytes, according to its header)",
           null);
     }
     return new Tokens(file, all.asSlice(HEADER), width);

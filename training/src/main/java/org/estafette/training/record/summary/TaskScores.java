@@ -40,12 +40,12 @@ public record TaskScores(
   @Override
   public String toString() {
     TaskScore any = after != null ? after : before;
-    return String.format(
-        "%s before, %s after, by %s%s",
-        shown(before, after),
-        shown(after, before),
-        name,
-        any == null ? "" : " on " + Phrases.count(any.answers(), "held-out answer"));
+    return shown(before, after)
+        + " before, "
+        + shown(after, before)
+        + " after, by "
+        + name
+        + (any == null ? "" : " on " + Phrases.count(any.answers(), "held-out answer"));
   }
 
   static String shown(@Nullable TaskScore score, @Nullable TaskScore other) {

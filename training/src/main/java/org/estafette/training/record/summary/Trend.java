@@ -208,9 +208,11 @@ public record Trend(
       return Double.isFinite(loss)
           ? null
           : FindingKind.DIVERGED.of(
-              String.format(
-                  "The model has diverged%s: its validation loss is %s. Lower the learning rate.",
-                  cause, loss));
+              "The model has diverged"
+                  + cause
+                  + ": its validation loss is "
+                  + loss
+                  + ". Lower the learning rate.");
     }
     if (above(loss, before) || (!complete && belowStart())) {
       return FindingKind.WORSE_THAN_START.of(
@@ -256,13 +258,14 @@ public record Trend(
               ? FindingKind.WORSE_THAN_START
               : FindingKind.WORSE_THAN_BEST)
           .of(
-              String.format(
-                  "The model has become worse%s: its held-out score was %s and then fell to %s. Use"
-                      + " the best checkpoint instead of the last. Next time, lower --lr or raise"
-                      + " --batch.",
-                  cause,
-                  TaskScores.shown(best.score(), last),
-                  TaskScores.shown(last, best.score())));
+              "The model has become worse"
+                  + cause
+                  + ": its held-out score was "
+                  + TaskScores.shown(best.score(), last)
+                  + " and then fell to "
+                  + TaskScores.shown(last, best.score())
+                  + ". Use the best checkpoint instead of the last. Next time, lower --lr or raise"
+                  + " --batch.");
     }
     if (first == null || last == null || !(complete || scoreFell())) {
       return null;
@@ -271,10 +274,13 @@ public record Trend(
         " from " + TaskScores.shown(first, last) + " to " + TaskScores.shown(last, first);
     if (scoreFell() && !chance.score()) {
       return FindingKind.WORSE_THAN_START.of(
-          String.format(
-              "The model is worse than at the start%s: its held-out score has fallen%s.%s Lower"
-                  + " --lr or raise --batch.",
-              cause, change, insteadOfLast()));
+          "The model is worse than at the start"
+              + cause
+              + ": its held-out score has fallen"
+              + change
+              + "."
+              + insteadOfLast()
+              + " Lower --lr or raise --batch.");
     }
     if (after == null && last.value() <= first.value() && !(last.share() && last.value() == 1)) {
       return FindingKind.NO_GAIN.of(

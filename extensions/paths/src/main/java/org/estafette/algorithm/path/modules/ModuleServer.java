@@ -81,8 +81,13 @@ public final class ModuleServer implements AutoCloseable {
     long room = memoryBytes / Float.BYTES - elements();
     if (length < 1 || length > room || lengths.putIfAbsent(module, length) != null) {
       throw new IllegalArgumentException(
-          "module %s of %s numbers (expected a new one of 1 to %s)"
-              .formatted(module, length, room));
+          "module "
+              + module
+              + " of "
+              + length
+              + " numbers (expected a new one of 1 to "
+              + room
+              + ")");
     }
     if (length > transit.length()) {
       Pages.release(transit);

@@ -60,8 +60,11 @@ public final class PathModel implements Modules {
     if (rules.sizes().size() != plan.shape().paths()
         || rules.sizes().stream().anyMatch(size -> size < 1)) {
       throw new IllegalArgumentException(
-          "shard sizes=%s (expected one above 0 for each of %s paths)"
-              .formatted(rules.sizes(), plan.shape().paths()));
+          "shard sizes="
+              + rules.sizes()
+              + " (expected one above 0 for each of "
+              + plan.shape().paths()
+              + " paths)");
     }
     this.plan = plan;
     this.store = store;

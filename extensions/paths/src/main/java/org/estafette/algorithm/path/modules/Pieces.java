@@ -47,8 +47,15 @@ final class Pieces {
         || count < 1
         || count > Math.min(into.length() - filled, payload.vector().length())) {
       throw new IllegalArgumentException(
-          "a piece of %s bytes at element %s (expected the one at element %s of %s)"
-              .formatted(packet.bytes(), offset, filled, into.length()));
+          "a piece of "
+              + packet.bytes()
+              + " bytes at element "
+              + offset
+              + " (expected the one at element "
+              + filled
+              + " of "
+              + into.length()
+              + ")");
     }
     MemorySegment.copy(
         memory(payload.vector()), 0, memory(into), offset * Float.BYTES, packet.bytes());

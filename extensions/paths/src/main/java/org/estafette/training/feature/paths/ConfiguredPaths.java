@@ -75,8 +75,11 @@ public final class ConfiguredPaths {
     if (!ranges.isEmpty() && end != blocks) {
       throw refusal(
           config,
-          "paths.layers = %s (expected a sum of %s, the model's layers)"
-              .formatted(PathsSection.of(config).layers(), blocks));
+          "paths.layers = "
+              + PathsSection.of(config).layers()
+              + " (expected a sum of "
+              + blocks
+              + ", the model's layers)");
     }
     return ranges.isEmpty() ? PathPlan.evenly(blocks, shape.levels()) : List.copyOf(ranges);
   }

@@ -181,8 +181,11 @@ public final class RegionServer implements ServingWorker {
   public RegionServer(ServerWorker upstream, ParameterServer region, Plan plan) {
     if (plan.shards().length != region.plan().shardSizes().length) {
       throw new IllegalArgumentException(
-          "region: shards=%s (expected %s, as in its server's plan)"
-              .formatted(plan.shards().length, region.plan().shardSizes().length));
+          "region: shards="
+              + plan.shards().length
+              + " (expected "
+              + region.plan().shardSizes().length
+              + ", as in its server's plan)");
     }
     this.upstream = upstream;
     this.region = region;

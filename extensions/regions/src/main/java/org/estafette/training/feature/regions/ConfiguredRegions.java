@@ -54,8 +54,11 @@ public final class ConfiguredRegions {
     this.regions = RegionsSection.of(config);
     if (dataset.shards() < regions.count()) {
       throw new ConfigException(
-          "estafette.shards.count = %s with %s regions (expected at least one shard per region)"
-              .formatted(dataset.shards(), regions.count()));
+          "estafette.shards.count = "
+              + dataset.shards()
+              + " with "
+              + regions.count()
+              + " regions (expected at least one shard per region)");
     }
   }
 

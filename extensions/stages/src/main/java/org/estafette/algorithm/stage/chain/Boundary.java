@@ -49,8 +49,13 @@ final class Boundary {
     Arrived next = arrived.element();
     if (next.microBatch() != microBatch) {
       throw new IllegalArgumentException(
-          "micro-batch %s from host %s (expected %s)"
-              .formatted(next.microBatch(), host, microBatch));
+          "micro-batch "
+              + next.microBatch()
+              + " from host "
+              + host
+              + " (expected "
+              + microBatch
+              + ")");
     }
     if (!eightBits) {
       return Post.payload(next.packet(), count * Float.BYTES);

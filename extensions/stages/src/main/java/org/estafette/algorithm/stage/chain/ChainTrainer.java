@@ -352,8 +352,13 @@ public final class ChainTrainer implements LocalTrainer {
     boolean twice = drifts() && state.moments().size() == 2 * moments;
     if (state.moments().size() != moments && !twice) {
       throw new IllegalArgumentException(
-          "state with %s moments (expected %s for %s)"
-              .formatted(state.moments().size(), moments, options.optimizer()));
+          "state with "
+              + state.moments().size()
+              + " moments (expected "
+              + moments
+              + " for "
+              + options.optimizer()
+              + ")");
     }
     state.moments().forEach(moment -> checkLength("moment", moment));
     for (int i = 0; i < moments; i++) {

@@ -37,8 +37,12 @@ final class Slices {
       for (TensorSpec tensor : stages.get(s).tensors()) {
         if (!whole.get(tensor.name()).shape().equals(tensor.shape())) {
           throw new IllegalArgumentException(
-              "%s has the shape %s at a stage (expected %s)"
-                  .formatted(tensor.name(), tensor.shape(), whole.get(tensor.name()).shape()));
+              tensor.name()
+                  + " has the shape "
+                  + tensor.shape()
+                  + " at a stage (expected "
+                  + whole.get(tensor.name()).shape()
+                  + ")");
         }
         holders.computeIfAbsent(tensor.name(), _ -> new ArrayList<>()).add(s);
       }

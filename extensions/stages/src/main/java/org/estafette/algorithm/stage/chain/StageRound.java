@@ -95,8 +95,13 @@ final class StageRound implements AutoCloseable {
     if (message.length() != work.length()
         || !message.tied().stream().allMatch(span -> span.within(work.length()))) {
       throw new IllegalArgumentException(
-          "a round for %s parameters, tied at %s (expected %s: the same model on both machines)"
-              .formatted(message.length(), message.tied(), work.length()));
+          "a round for "
+              + message.length()
+              + " parameters, tied at "
+              + message.tied()
+              + " (expected "
+              + work.length()
+              + ": the same model on both machines)");
     }
     begin = message;
     tied = message.tied().stream().flatMap(span -> span.pieces().stream()).toList();

@@ -169,8 +169,11 @@ final class RowEncoder {
     if (!unseen.isEmpty()) {
       notices.accept(
           Notice.caution(
-              "the model has not seen %s in %s, so those cells count as empty"
-                  .formatted(listed(unseen), quoted(known.name()))));
+              "the model has not seen "
+                  + listed(unseen)
+                  + " in "
+                  + quoted(known.name())
+                  + ", so those cells count as empty"));
     }
   }
 

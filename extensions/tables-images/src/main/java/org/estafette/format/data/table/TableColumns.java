@@ -154,15 +154,21 @@ public record TableColumns(
   public TableColumns with(TableColumns site) {
     if (!TableCells.key(label).equals(TableCells.key(site.label))) {
       throw new IllegalArgumentException(
-          "its label is %s (expected %s, as in the run)"
-              .formatted(quoted(site.label), quoted(label)));
+          "its label is "
+              + quoted(site.label)
+              + " (expected "
+              + quoted(label)
+              + ", as in the run)");
     }
     if (classes.size() > 1
         && site.classes.size() > 1
         && site.classes.stream().noneMatch(classes::contains)) {
       throw new IllegalArgumentException(
-          "its classes are %s (expected some of %s): spell the labels alike at all sites"
-              .formatted(listed(site.classes), listed(classes)));
+          "its classes are "
+              + listed(site.classes)
+              + " (expected some of "
+              + listed(classes)
+              + "): spell the labels alike at all sites");
     }
     List<String> unused = union(leftOut, site.leftOut);
     List<String> names = names();
@@ -226,8 +232,13 @@ public record TableColumns(
       int column = TableCells.find(names(), name.strip());
       if (column < 0) {
         throw new IllegalArgumentException(
-            "the modality %s names %s (expected one of %s)"
-                .formatted(quoted(group), quoted(name), listed(names())));
+            "the modality "
+                + quoted(group)
+                + " names "
+                + quoted(name)
+                + " (expected one of "
+                + listed(names())
+                + ")");
       }
       members.add(column);
     }

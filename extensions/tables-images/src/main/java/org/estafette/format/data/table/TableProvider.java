@@ -108,8 +108,11 @@ public final class TableProvider implements RowProvider, FileProvider {
     if (training.rows() < request.shards()) {
       throw new UnreadableDataException(
           request.text("path"),
-          "it has %s to train on (expected at least %s, one for each shard)"
-              .formatted(count(training.rows(), "row"), request.shards()));
+          "it has "
+              + count(training.rows(), "row")
+              + " to train on (expected at least "
+              + request.shards()
+              + ", one for each shard)");
     }
     RowTable validation =
         other == null
@@ -283,8 +286,11 @@ public final class TableProvider implements RowProvider, FileProvider {
       for (String name : named) {
         if (TableCells.find(names.stream().distinct().toList(), name) < 0) {
           throw new IllegalArgumentException(
-              "there is no column %s for --ignore or --categorical (expected one of %s)"
-                  .formatted(quoted(name), listed(names)));
+              "there is no column "
+                  + quoted(name)
+                  + " for --ignore or --categorical (expected one of "
+                  + listed(names)
+                  + ")");
         }
       }
     }
