@@ -18,13 +18,13 @@ import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.monitor.WorkerStatus;
 
 /**
- * What many nodes with adapters of 20 MB cost their coordinator.
+ * What many nodes with adapters of 2 MB cost their coordinator.
  *
  * <p>The coordinator is watched for 100 s, and its processor time includes checkpoints and three
  * HTTP requests a second.
  */
 final class CoordinatorLoad {
-  private static final int RANK = 864;
+  private static final int RANK = 86;
   private static final int SECONDS = 100;
 
   /** A step takes that long for each node, so that all sizes have the same rate of pushes. */
@@ -33,7 +33,8 @@ final class CoordinatorLoad {
   private CoordinatorLoad() {}
 
   static Map<String, Object> measure(int nodes) throws IOException, InterruptedException {
-    // AdamW's moments for a hundred nodes would take 4 GB more, and so would the errors of a codec,
+    // AdamW's moments for a hundred nodes would take more memory, and so would the errors of a
+    // codec,
     // which the scheduler would choose because busy cores look like slow links.
     try (Job job =
         new Job(

@@ -32,9 +32,13 @@ final class Job implements AutoCloseable {
           "mount -t tmpfs tmpfs /dev/shm && exec \"$@\"",
           "sh");
 
-  /** The launcher's collector is meant for the heap of one node, and would stop all for seconds. */
+  /**
+   * The launcher's collector is meant for the heap of one node, and would stop all for seconds. One
+   * optimising compiler cannot keep up among thousands of threads, and without it the nodes take
+   * the scalar kernels, which are much faster than vector kernels that it has not compiled.
+   */
   private static final List<String> FOR_MANY_NODES =
-      List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmn512m");
+      List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xmn512m", "-XX:TieredStopAtLevel=1");
 
   private final Path run;
   private final Path folder;

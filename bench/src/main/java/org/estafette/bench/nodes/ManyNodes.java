@@ -42,7 +42,7 @@ final class ManyNodes {
                   new RouteRequest(
                       RouteRequest.Mode.AUTO, invitation, true, false, Optional.empty()));
       Thread.ofPlatform().name(key).start(() -> takePart(plan));
-      var _ = loaded.await(5, TimeUnit.SECONDS); // Real nodes would not start on the same cores.
+      var _ = loaded.await(20, TimeUnit.SECONDS); // Real nodes would not start on the same cores.
     }
   }
 
