@@ -20,7 +20,7 @@ public final class NodesBench {
   public static void main(String[] args) throws IOException, InterruptedException {
     Map<String, String> options = new LinkedHashMap<>();
     options.put("--out", "bench/results/nodes.json");
-    options.put("--rows", "10,100,mailbox");
+    options.put("--rows", "10,40,mailbox");
     Benchmarks.parse(args, options);
     Path out = Path.of(Objects.requireNonNull(options.get("--out")));
     for (String row : Objects.requireNonNull(options.get("--rows")).split(",", -1)) {
