@@ -51,7 +51,9 @@ class Command(Output):
         with self.out.open("w") as out, self.err.open("w") as err:
             self.process = subprocess.Popen(
                 arguments, cwd=folder, stdin=subprocess.DEVNULL, stdout=out, stderr=err,
-                start_new_session=True,
+                # Linux divides the cores among sessions, so in a session of its own a run of five
+                # JVMs would get no more time than a single thread of another test.
+                process_group=0,
                 # A shell's background job ignores Ctrl+C, and its children would inherit that.
                 preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
             )

@@ -4,6 +4,8 @@ import com.typesafe.config.ConfigUtil;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -33,6 +35,12 @@ import org.jspecify.annotations.Nullable;
 final class WorkerChildren implements AutoCloseable {
   /** Starts in a row that a process must have refused before it counts as unable to start. */
   private static final int REFUSED_STARTS = 2;
+
+  /**
+   * A child's server belongs to the same command, and is late only on a busy machine or with a large
+   * checkpoint. A child that gave up and was started again would delay it further.
+   */
+  private static final Duration LEAST_JOIN_TIMEOUT = Duration.ofMinutes(10);
 
   private final String join;
   private final RunConfig config;
@@ -203,6 +211,8 @@ final class WorkerChildren implements AutoCloseable {
             "--set",
             "history.folder=" + logs.resolveSibling("history").toAbsolutePath()));
     command.addAll(ChildJvm.clusterOptions(config));
+    Duration timeout = Collections.max(List.of(config.network().cluster().timeout(), LEAST_JOIN_TIMEOUT));
+    command.addAll(List.of("--set", "cluster.timeout=" + timeout.toSeconds() + "s"));
     if (index >= firstServer) {
       command.addAll(servers().get(index - firstServer).options());
       // It may have to wait for a large checkpoint, and ends with this process in any case.
