@@ -568,6 +568,13 @@
       <artifactId>apiguardian-api</artifactId>
     </dependency>
     <dependency>
+      <!-- With these annotations, the linter checks the format strings of our own methods. -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -1,9 +1,9 @@
 package org.estafette;
 
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apiguardian.api.API;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.Metric;
 
 /**
@@ -60,6 +60,6 @@ public record RunEvent(double seconds, String subject, String kind, String text)
 
   @Override
   public String toString() {
-    return String.format(Locale.ROOT, "%.1f s: %s %s: %s", seconds, subject, kind, text);
+    return Texts.format("%.1f s: %s %s: %s", seconds, subject, kind, text);
   }
 }

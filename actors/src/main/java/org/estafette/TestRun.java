@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 import org.apiguardian.api.API;
 import org.estafette.RunDriver.State;
 import org.estafette.actor.session.OpenedRun;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.ConfigException;
@@ -329,10 +331,9 @@ public final class TestRun implements AutoCloseable {
     TrainingResult result = result();
     for (Trigger left : triggers) {
       throw failure(
-          "{ "
-              + left.fault()
-              + " } was never injected: the run has ended without "
-              + RunEvent.name(left.event().wanted));
+          Texts.format(
+              "{ %s } was never injected: the run has ended without %s",
+              left.fault(), RunEvent.name(left.event().wanted)));
     }
     String elsewhere =
         ConfigReader.recorded(new RunFolder(folder).config()).output().history().folder();
@@ -372,20 +373,15 @@ public final class TestRun implements AutoCloseable {
       }
       if (driver.now() >= latest) {
         throw failure(
-            "waited "
-                + timeout.toMillis() / 1e3
-                + " s for "
-                + what
-                + "; timeout(...) allows longer");
+            Texts.format(
+                "waited %s s for %s; timeout(...) allows longer", timeout.toMillis() / 1e3, what));
       }
       state = driver.advance(latest);
     }
   }
 
   private void checkOpen() {
-    if (closed) {
-      throw new IllegalStateException("the test's run is closed (expected a call before close())");
-    }
+    Require.state(!closed, "the test's run is closed (expected a call before close())");
   }
 
   private void fireTriggers() throws IOException, InterruptedException {

@@ -1,6 +1,6 @@
 package org.estafette.algorithm;
 
-import java.util.Locale;
+import org.estafette.notice.Require;
 
 /**
  * Identifies a message within a round between neighbours, and says how much weight it carries.
@@ -19,16 +19,13 @@ public record ExchangeTag(int exchange, int part, double mass, int steps) {
   }
 
   public ExchangeTag {
-    if (exchange < 0 || part < 0 || steps < 0 || !(mass >= 0 && mass < Double.POSITIVE_INFINITY)) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "tag exchange=%d, part=%d, mass=%s, steps=%d (expected >= 0, mass finite)",
-              exchange,
-              part,
-              mass,
-              steps));
-    }
+    Require.argument(
+        exchange >= 0 && part >= 0 && steps >= 0 && mass >= 0 && mass < Double.POSITIVE_INFINITY,
+        "tag exchange=%d, part=%d, mass=%s, steps=%d (expected >= 0, mass finite)",
+        exchange,
+        part,
+        mass,
+        steps);
   }
 
   /**

@@ -2,6 +2,7 @@ package org.estafette.algorithm;
 
 import java.util.List;
 import org.apiguardian.api.API;
+import org.estafette.notice.Require;
 
 /**
  * Pushes that were queued together and belong to the same momentum period. They are applied in one
@@ -13,9 +14,7 @@ import org.apiguardian.api.API;
 public record MergedPush(List<PseudoGradient> members) implements Update.Contribution {
   public MergedPush {
     members = List.copyOf(members);
-    if (members.size() < 2) {
-      throw new IllegalArgumentException("members=" + members.size() + " (expected >= 2)");
-    }
+    Require.argument(members.size() >= 2, "members=%s (expected >= 2)", members.size());
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.estafette.algorithm;
 
 import java.util.Optional;
 import org.apiguardian.api.API;
+import org.estafette.notice.Require;
 
 /**
  * A member of a run: the server, or a worker identified by its slot. A replacement takes over its
@@ -47,9 +48,7 @@ public record PeerId(int slot) implements Comparable<PeerId> {
   }
 
   public static PeerId worker(int slot) {
-    if (slot < 0) {
-      throw new IllegalArgumentException("slot=" + slot + " (expected >= 0)");
-    }
+    Require.argument(slot >= 0, "slot=%s (expected >= 0)", slot);
     return new PeerId(slot);
   }
 

@@ -1,5 +1,7 @@
 package org.estafette.algorithm;
 
+import org.estafette.notice.Require;
+
 /**
  * The part of the model that a push carries, if its worker holds the rest back for later pushes.
  *
@@ -13,9 +15,11 @@ public record PushPart(int turn, int count, boolean restInTrainer) {
   public static final int MOST = 1000;
 
   public PushPart {
-    if (turn < 0 || turn >= count || count > MOST) {
-      throw new IllegalArgumentException(
-          "part " + turn + " of " + count + " (expected one of at most " + MOST + ", from 0)");
-    }
+    Require.argument(
+        turn >= 0 && turn < count && count <= MOST,
+        "part %s of %s (expected one of at most %s, from 0)",
+        turn,
+        count,
+        MOST);
   }
 }

@@ -7,6 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Require;
 
 /** A fault to inject. Times are in seconds, virtual in the simulator. */
 public sealed interface Fault {
@@ -41,9 +42,7 @@ public sealed interface Fault {
   record Slow(PeerId who, double factor, double seconds) implements Fault {
     public Slow {
       checkDuration("seconds", seconds);
-      if (!(factor >= 1 && factor <= 1e6)) {
-        throw new IllegalArgumentException("factor=" + factor + " (expected 1 … 1e6)");
-      }
+      Require.argument(factor >= 1 && factor <= 1e6, "factor=%s (expected 1 … 1e6)", factor);
     }
   }
 
@@ -55,9 +54,7 @@ public sealed interface Fault {
    */
   record OfPart(PartKind kind, int index, Fault fault) implements Fault {
     public OfPart {
-      if (index < 0) {
-        throw new IllegalArgumentException(kind.name() + "=" + index + " (expected >= 0)");
-      }
+      Require.argument(index >= 0, "%s=%s (expected >= 0)", kind.name(), index);
       if (!(fault instanceof Kill || fault instanceof Freeze || fault instanceof Slow)
           || FaultKind.named(fault).getFirst().isServer()) {
         throw new IllegalArgumentException(
@@ -86,9 +83,7 @@ public sealed interface Fault {
   record Partition(SortedSet<PeerId> side, double seconds) implements Fault {
     public Partition {
       side = Collections.unmodifiableSortedSet(new TreeSet<>(side));
-      if (side.isEmpty()) {
-        throw new IllegalArgumentException("side=[] (expected at least one participant)");
-      }
+      Require.argument(!side.isEmpty(), "side=[] (expected at least one participant)");
       checkDuration("seconds", seconds);
     }
 
@@ -204,9 +199,7 @@ public sealed interface Fault {
   record SkewClock(PeerId who, double offset, double seconds) implements Fault {
     public SkewClock {
       checkDuration("seconds", seconds);
-      if (!(Math.abs(offset) <= 1e9)) {
-        throw new IllegalArgumentException("offset=" + offset + " (expected -1e9 … 1e9)");
-      }
+      Require.argument(Math.abs(offset) <= 1e9, "offset=%s (expected -1e9 … 1e9)", offset);
     }
   }
 
@@ -233,20 +226,15 @@ public sealed interface Fault {
   }
 
   private static void checkProbability(double p) {
-    if (!(p >= 0 && p <= 1)) {
-      throw new IllegalArgumentException("probability=" + p + " (expected 0 … 1)");
-    }
+    Require.argument(p >= 0 && p <= 1, "probability=%s (expected 0 … 1)", p);
   }
 
   private static void checkNonNegative(String name, double value) {
-    if (!(value >= 0)) {
-      throw new IllegalArgumentException(name + "=" + value + " (expected >= 0)");
-    }
+    Require.argument(value >= 0, "%s=%s (expected >= 0)", name, value);
   }
 
   private static void checkDuration(String name, double value) {
-    if (!(value >= 0 && Double.isFinite(value))) {
-      throw new IllegalArgumentException(name + "=" + value + " (expected >= 0, finite)");
-    }
+    Require.argument(
+        value >= 0 && Double.isFinite(value), "%s=%s (expected >= 0, finite)", name, value);
   }
 }

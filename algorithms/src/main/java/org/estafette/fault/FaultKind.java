@@ -3,6 +3,7 @@ package org.estafette.fault;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Texts;
 
 /** The kinds of faults, as named in plans, events and counters. */
 public enum FaultKind {
@@ -105,19 +106,13 @@ public enum FaultKind {
                   : "replaced after " + seconds(f.downtime()));
       case Fault.Freeze f -> f.who() + " is frozen for " + seconds(f.seconds());
       case Fault.Slow f ->
-          f.who()
-              + "'s steps take "
-              + number(f.factor())
-              + " times as long for "
-              + seconds(f.seconds());
+          Texts.format(
+              "%s's steps take %s times as long for %s",
+              f.who(), number(f.factor()), seconds(f.seconds()));
       case Fault.OfPart f -> f.kind().name() + " " + f.index() + " of " + text(f.fault());
       case Fault.Cut f ->
-          "messages from "
-              + f.from()
-              + " to "
-              + f.to()
-              + " are blocked for "
-              + seconds(f.seconds());
+          Texts.format(
+              "messages from %s to %s are blocked for %s", f.from(), f.to(), seconds(f.seconds()));
       case Fault.Partition f ->
           f.side() + " is partitioned from the others for " + seconds(f.seconds());
       case Fault.Lose f -> share(f.probability()) + " lost for " + seconds(f.seconds());
@@ -126,18 +121,14 @@ public enum FaultKind {
       case Fault.Duplicate f ->
           share(f.probability()) + " arrive twice for " + seconds(f.seconds());
       case Fault.Reorder f ->
-          share(f.probability())
-              + " held back by up to "
-              + seconds(f.most())
-              + " for "
-              + seconds(f.seconds());
+          Texts.format(
+              "%s held back by up to %s for %s",
+              share(f.probability()), seconds(f.most()), seconds(f.seconds()));
       case Fault.Corrupt f -> share(f.probability()) + " corrupted for " + seconds(f.seconds());
       case Fault.Poison f ->
-          f.who()
-              + "'s pseudo-gradients are corrupted ("
-              + f.venom().name().toLowerCase(Locale.ROOT)
-              + ") for "
-              + seconds(f.seconds());
+          Texts.format(
+              "%s's pseudo-gradients are corrupted (%s) for %s",
+              f.who(), f.venom().name().toLowerCase(Locale.ROOT), seconds(f.seconds()));
       case Fault.FillDisk f -> "the checkpoint disk is full for " + seconds(f.seconds());
       case Fault.Isolate f -> f.who() + " is isolated for " + seconds(f.seconds());
       case Fault.OfNodes f -> f.kind().word() + " strikes " + String.join(", ", f.names());
@@ -145,12 +136,9 @@ public enum FaultKind {
       case Fault.FillShm f -> "shared memory is full for " + seconds(f.seconds());
       case Fault.KillDriver f -> "the media driver of " + f.who() + "'s node is killed";
       case Fault.SkewClock f ->
-          "the wall clock of "
-              + f.who()
-              + "'s node is off by "
-              + seconds(f.offset())
-              + " for "
-              + seconds(f.seconds());
+          Texts.format(
+              "the wall clock of %s's node is off by %s for %s",
+              f.who(), seconds(f.offset()), seconds(f.seconds()));
     };
   }
 
@@ -163,7 +151,7 @@ public enum FaultKind {
   }
 
   private static String number(double value) {
-    String text = String.format(Locale.ROOT, "%.2f", value);
+    String text = Texts.format("%.2f", value);
     return text.replaceFirst("\\.?0+$", "");
   }
 }

@@ -3,6 +3,7 @@ package org.estafette.fault;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.notice.Require;
 
 /**
  * The faults of a run, and when each begins.
@@ -21,9 +22,7 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
    */
   public record Timed(double at, Fault fault) {
     public Timed {
-      if (!(at >= 0 && Double.isFinite(at))) {
-        throw new IllegalArgumentException("at=" + at + " (expected >= 0, finite)");
-      }
+      Require.argument(at >= 0 && Double.isFinite(at), "at=%s (expected >= 0, finite)", at);
     }
   }
 
@@ -35,9 +34,7 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
    */
   public record AtVersion(long version, Fault fault) {
     public AtVersion {
-      if (version < 1) {
-        throw new IllegalArgumentException("version=" + version + " (expected >= 1)");
-      }
+      Require.argument(version >= 1, "version=%s (expected >= 1)", version);
     }
   }
 

@@ -1,9 +1,9 @@
 package org.estafette.fault;
 
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Texts;
 
 /** Numbers the faults of a run and reports the start, effects and end of each to a listener. */
 public final class FaultTracker {
@@ -107,12 +107,8 @@ public final class FaultTracker {
           death.id(),
           entry.fault,
           FaultEvent.Phase.ENDED,
-          String.format(
-              Locale.ROOT,
-              "%s is back after %.1f s (incarnation %d)",
-              who,
-              at - death.at(),
-              incarnation),
+          Texts.format(
+              "%s is back after %.1f s (incarnation %d)", who, at - death.at(), incarnation),
           1);
     }
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Require;
 
 /**
  * Generates faults of the given kinds as a Poisson process; a pure function of the seed.
@@ -31,25 +32,19 @@ public record RandomFaultMix(
 
   public RandomFaultMix {
     kinds = List.copyOf(kinds);
-    if (kinds.isEmpty()) {
-      throw new IllegalArgumentException("kinds=[] (expected at least one)");
-    }
-    if (!(from >= 0 && seconds > 0 && meanBetween > 0 && seconds / meanBetween <= MAX_FAULTS)) {
-      throw new IllegalArgumentException(
-          "from="
-              + from
-              + ", seconds="
-              + seconds
-              + ", meanBetween="
-              + meanBetween
-              + " (expected >= 0, > 0, > 0, no more than "
-              + MAX_FAULTS
-              + " faults)");
-    }
-    if (!(least >= 0 && most >= least && Double.isFinite(most))) {
-      throw new IllegalArgumentException(
-          "least=" + least + ", most=" + most + " (expected 0 <= least <= most)");
-    }
+    Require.argument(!kinds.isEmpty(), "kinds=[] (expected at least one)");
+    Require.argument(
+        from >= 0 && seconds > 0 && meanBetween > 0 && seconds / meanBetween <= MAX_FAULTS,
+        "from=%s, seconds=%s, meanBetween=%s (expected >= 0, > 0, > 0, no more than %s faults)",
+        from,
+        seconds,
+        meanBetween,
+        MAX_FAULTS);
+    Require.argument(
+        least >= 0 && most >= least && Double.isFinite(most),
+        "least=%s, most=%s (expected 0 <= least <= most)",
+        least,
+        most);
   }
 
   public FaultPlan plan(long seed) {

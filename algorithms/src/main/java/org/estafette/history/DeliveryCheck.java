@@ -12,6 +12,7 @@ import org.estafette.algorithm.Ending;
 import org.estafette.history.PeerEvent.Content;
 import org.estafette.history.PeerHistoryChecker.Part;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -298,14 +299,10 @@ final class DeliveryCheck {
         Guarantee.ACCOUNTED_FOR,
         Double.NaN,
         () ->
-            message
-                + ": sent "
-                + c.sent
-                + ", received "
-                + c.received
-                + ", lost "
-                + c.lost
-                + " (expected the first to be the sum of the others)");
+            Texts.format(
+                "%s: sent %s, received %s, lost %s (expected the first to be the sum of the"
+                    + " others)",
+                message, c.sent, c.received, c.lost));
     // A sender whose link breaks reports a loss even if the message got through.
     int missing = c.sent - c.received;
     boolean died =

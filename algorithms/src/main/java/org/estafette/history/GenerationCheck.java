@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.estafette.history.PeerEvent.Content;
 import org.estafette.history.PeerHistoryChecker.Part;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that averaged messages belong to the current graph, and that rounds never go back. */
@@ -133,12 +134,9 @@ final class GenerationCheck {
             Guarantee.EPOCHS_FENCE,
             e.at(),
             () ->
-                message
-                    + " of generation "
-                    + c.generation()
-                    + " was averaged (expected generation "
-                    + graph.generation()
-                    + ")")) {
+                Texts.format(
+                    "%s of generation %s was averaged (expected generation %s)",
+                    message, c.generation(), graph.generation()))) {
       return;
     }
     findings.check(
@@ -146,12 +144,9 @@ final class GenerationCheck {
         Guarantee.EPOCHS_FENCE,
         e.at(),
         () ->
-            message
-                + " was averaged (expected a message from one of the workers "
-                + graph.from()
-                + " in generation "
-                + graph.generation()
-                + ")");
+            Texts.format(
+                "%s was averaged (expected a message from one of the workers %s in generation %s)",
+                message, graph.from(), graph.generation()));
     if (graph.inRounds() && c.model()) {
       // A mailbox may choose the order of the models that wait in it together.
       Edge edge = Edge.of(message, c);

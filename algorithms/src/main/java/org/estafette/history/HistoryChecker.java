@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.data.StepNumbers;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.notice.Texts;
 
 /** Checks a history against the guarantees, in a single pass. */
 public final class HistoryChecker {
@@ -162,12 +163,11 @@ public final class HistoryChecker {
       violation(
           Guarantee.ONE_EPOCH_ACCEPTS,
           f.at(),
-          f.name()
-              + " of epoch "
-              + f.generation()
-              + " was applied (expected "
-              + (serving ? "epoch " + generation : "none: no server is running")
-              + ")");
+          Texts.format(
+              "%s of epoch %s was applied (expected %s)",
+              f.name(),
+              f.generation(),
+              serving ? "epoch " + generation : "none: no server is running"));
     }
     boolean same = !oneByOne && !lineage.isEmpty() && lineage.getLast().turn() == f.turn();
     long expected = same ? version : version + 1;
@@ -217,14 +217,10 @@ public final class HistoryChecker {
         violation(
             Guarantee.ACCOUNTED_FOR,
             Double.NaN,
-            name
-                + ": sent "
-                + c.sent
-                + ", applied, refused or lost "
-                + c.ended
-                + ", in flight "
-                + known
-                + " (expected the first to be the sum of the others)");
+            Texts.format(
+                "%s: sent %s, applied, refused or lost %s, in flight %s (expected the first to be"
+                    + " the sum of the others)",
+                name, c.sent, c.ended, known));
       }
     });
   }

@@ -9,6 +9,7 @@ import org.estafette.algorithm.ledger.Range;
 import org.estafette.algorithm.peer.LedgerEntry;
 import org.estafette.history.PeerHistoryChecker.Part;
 import org.estafette.history.Violation.Guarantee;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -209,15 +210,10 @@ final class SampleCheck {
   }
 
   private static String other(LedgerEntry.Restored state, Model mean) {
-    return "the run goes on from version "
-        + state.version()
-        + " with the samples "
-        + text(samplesOf(state))
-        + " (expected its mean of version "
-        + mean.version()
-        + ", with "
-        + text(mean.samples())
-        + ")";
+    return Texts.format(
+        "the run goes on from version %s with the samples %s (expected its mean of version %s, with"
+            + " %s)",
+        state.version(), text(samplesOf(state)), mean.version(), text(mean.samples()));
   }
 
   private static String text(SampleSet samples) {
@@ -234,13 +230,11 @@ final class SampleCheck {
           Guarantee.NO_SAMPLE_MISSING,
           Double.NaN,
           () ->
-              "the run has finished with "
-                  + samples.count()
-                  + " samples"
-                  + (inOrder ? ", without " + name(samples.firstMissing()) : "")
-                  + " (expected all "
-                  + total
-                  + ")");
+              Texts.format(
+                  "the run has finished with %s samples%s (expected all %s)",
+                  samples.count(),
+                  inOrder ? ", without " + name(samples.firstMissing()) : "",
+                  total));
       done = model.samples();
     }
   }

@@ -13,6 +13,7 @@ import org.estafette.algorithm.server.direct.DirectWire;
 import org.estafette.device.CodecOps;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
 
 /**
  * A network link between two participants.
@@ -26,14 +27,11 @@ public record Link(double latency, double secondsPerElement) {
   public static final Link INSTANT = new Link(0, 0);
 
   public Link {
-    if (!(latency >= 0 && secondsPerElement >= 0)) {
-      throw new IllegalArgumentException(
-          "link latency="
-              + latency
-              + ", secondsPerElement="
-              + secondsPerElement
-              + " (expected >= 0)");
-    }
+    Require.argument(
+        latency >= 0 && secondsPerElement >= 0,
+        "link latency=%s, secondsPerElement=%s (expected >= 0)",
+        latency,
+        secondsPerElement);
   }
 
   /** Seconds that a message takes. */

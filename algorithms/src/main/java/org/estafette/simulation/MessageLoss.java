@@ -1,6 +1,7 @@
 package org.estafette.simulation;
 
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Require;
 
 /**
  * Which messages are lost or arrive twice: a pure function of (seed, sender, receiver, sequence).
@@ -13,10 +14,11 @@ public record MessageLoss(double lost, double duplicated, long seed) {
   public static final MessageLoss NONE = new MessageLoss(0, 0, 0);
 
   public MessageLoss {
-    if (!(lost >= 0 && lost < 1 && duplicated >= 0 && duplicated < 1)) {
-      throw new IllegalArgumentException(
-          "lost=" + lost + ", duplicated=" + duplicated + " (expected in [0, 1))");
-    }
+    Require.argument(
+        lost >= 0 && lost < 1 && duplicated >= 0 && duplicated < 1,
+        "lost=%s, duplicated=%s (expected in [0, 1))",
+        lost,
+        duplicated);
   }
 
   public static MessageLoss of(double probability, long seed) {

@@ -16,6 +16,7 @@ import org.estafette.fault.FaultEvent;
 import org.estafette.history.HistoryListener;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,9 +146,7 @@ public final class PeerSimulator extends Simulator<Peer> {
    * @throws IllegalStateException if the slot has no live worker
    */
   public Peer peer(int slot) {
-    if (!live(slot)) {
-      throw new IllegalStateException("no live worker in slot " + slot + " at t=" + now);
-    }
+    Require.state(live(slot), "no live worker in slot %s at t=%s", slot, now);
     return nodes.get(slot).setup().participant();
   }
 

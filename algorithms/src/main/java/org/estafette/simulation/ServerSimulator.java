@@ -24,6 +24,7 @@ import org.estafette.fault.FaultEvent;
 import org.estafette.history.HistoryListener;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates a server and its workers. */
@@ -245,13 +246,9 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
    * @throws IllegalStateException if the simulation is not {@linkplain #atRest at rest}
    */
   public SimulationState state() {
-    if (!atRest()) {
-      throw new IllegalStateException(
-          "the simulation holds updates at t=" + now + " (expected none); save it at rest");
-    }
-    if (!plan.faults().isEmpty()) {
-      throw new IllegalStateException("a simulation with faults cannot be saved");
-    }
+    Require.state(
+        atRest(), "the simulation holds updates at t=%s (expected none); save it at rest", now);
+    Require.state(plan.faults().isEmpty(), "a simulation with faults cannot be saved");
     if (plan.lines() != null) {
       throw new IllegalStateException("a simulation with shared lines cannot be saved");
     }
@@ -288,14 +285,11 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
    * pass to this simulation.
    */
   public void restore(SimulationState state) {
-    if (state.workers().size() != nodes.size()) {
-      throw new IllegalArgumentException(
-          "saved workers="
-              + state.workers().size()
-              + " (expected "
-              + nodes.size()
-              + ", as the plan has)");
-    }
+    Require.argument(
+        state.workers().size() == nodes.size(),
+        "saved workers=%s (expected %s, as the plan has)",
+        state.workers().size(),
+        nodes.size());
     now = state.now();
     sequence = state.sequence();
     handled = state.handled();

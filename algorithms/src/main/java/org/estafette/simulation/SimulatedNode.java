@@ -24,6 +24,7 @@ import org.estafette.algorithm.train.TrainerState;
 import org.estafette.fault.Fault;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** A participant's environment: its mailbox, its timers and, for a worker, its trainer. */
@@ -276,10 +277,9 @@ final class SimulatedNode<P extends Participant> implements Effects {
     SimulatedOverlap c = overlapped;
     if (c == null || c.round != round || !c.awaitsBase()) {
       throw new IllegalStateException(
-          id
-              + " received the base parameters of round "
-              + round
-              + ", which is not an overlapped round");
+          Texts.format(
+              "%s received the base parameters of round %s, which is not an overlapped round",
+              id, round));
     }
     c.baseArrived(simulator.now, next);
     if (c.stalled) {

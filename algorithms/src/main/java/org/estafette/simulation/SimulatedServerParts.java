@@ -3,6 +3,7 @@ package org.estafette.simulation;
 import java.util.function.Supplier;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.server.Server;
+import org.estafette.notice.Require;
 
 /**
  * The parts of a simulated server.
@@ -16,14 +17,11 @@ import org.estafette.algorithm.server.Server;
 public record SimulatedServerParts(
     Supplier<Server> servers, UpdateQueue mailbox, double secondsPerUpdate, double saveEvery) {
   public SimulatedServerParts {
-    if (!(secondsPerUpdate >= 0 && saveEvery > 0)) {
-      throw new IllegalArgumentException(
-          "secondsPerUpdate="
-              + secondsPerUpdate
-              + ", saveEvery="
-              + saveEvery
-              + " (expected >= 0, > 0)");
-    }
+    Require.argument(
+        secondsPerUpdate >= 0 && saveEvery > 0,
+        "secondsPerUpdate=%s, saveEvery=%s (expected >= 0, > 0)",
+        secondsPerUpdate,
+        saveEvery);
   }
 
   /** A server that processes updates in no time and is neither killed nor saved. */

@@ -1,9 +1,10 @@
 package org.estafette.simulation;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.estafette.fault.FaultPlan;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,10 +37,11 @@ public record SimulationPlan(
         new Line(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 
     public Line {
-      if (!(upload > 0 && download > 0)) {
-        throw new IllegalArgumentException(
-            "line upload=" + upload + ", download=" + download + " (expected > 0)");
-      }
+      Require.argument(
+          upload > 0 && download > 0,
+          "line upload=%s, download=%s (expected > 0)",
+          upload,
+          download);
     }
   }
 
@@ -106,20 +108,21 @@ public record SimulationPlan(
   public SimulationPlan {
     deaths = List.copyOf(deaths);
     joins = List.copyOf(joins);
-    if (workers < 1 || !(detection >= 0)) {
-      throw new IllegalArgumentException(
-          "workers=" + workers + ", detection=" + detection + " (expected >= 1, >= 0)");
-    }
+    Require.argument(
+        workers >= 1 && detection >= 0,
+        "workers=%s, detection=%s (expected >= 1, >= 0)",
+        workers,
+        detection);
     for (Death d : deaths) {
       checkSlot("death", d.slot(), d.at(), workers);
     }
     for (Join j : joins) {
       checkSlot("join", j.slot(), j.at(), workers);
     }
-    if (joins.stream().map(Join::slot).distinct().count() == workers) {
-      throw new IllegalArgumentException(
-          "all " + workers + " workers join later (expected at least one from the start)");
-    }
+    Require.argument(
+        joins.stream().map(Join::slot).distinct().count() != workers,
+        "all %s workers join later (expected at least one from the start)",
+        workers);
 
     if (lines != null && lines.workers().size() != workers) {
       throw new IllegalArgumentException(
@@ -130,13 +133,8 @@ public record SimulationPlan(
   private static void checkSlot(String what, int slot, double at, int workers) {
     if (slot < 0 || slot >= workers || !(at >= 0)) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "%s of slot=%s at=%s (expected slot 0 … %d, at >= 0)",
-              what,
-              slot,
-              at,
-              workers - 1));
+          Texts.format(
+              "%s of slot=%s at=%s (expected slot 0 … %d, at >= 0)", what, slot, at, workers - 1));
     }
   }
 

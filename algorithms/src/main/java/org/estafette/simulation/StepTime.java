@@ -1,5 +1,7 @@
 package org.estafette.simulation;
 
+import org.estafette.notice.Require;
+
 /** How long a worker's local steps take, in virtual seconds. A pure function. */
 @FunctionalInterface
 public interface StepTime {
@@ -28,9 +30,7 @@ public interface StepTime {
   }
 
   static StepTime constant(double secondsPerStep) {
-    if (!(secondsPerStep > 0)) {
-      throw new IllegalArgumentException("secondsPerStep=" + secondsPerStep + " (expected > 0)");
-    }
+    Require.argument(secondsPerStep > 0, "secondsPerStep=%s (expected > 0)", secondsPerStep);
     return (round, steps) -> steps * secondsPerStep;
   }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.estafette.cli.process.ExitCause;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.invitation.GivenInvitation;
 
@@ -49,10 +50,9 @@ record CheckFolder(Path path) {
     int status = process.exitValue();
     if (status != 0) {
       throw new IOException(
-          "its process ended with status "
-              + status
-              + "\n"
-              + String.join("\n", ExitCause.of(status, output(name), 0)));
+          Texts.format(
+              "its process ended with status %s\n%s",
+              status, String.join("\n", ExitCause.of(status, output(name), 0))));
     }
   }
 

@@ -1,7 +1,6 @@
 package org.estafette.cli;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -10,6 +9,7 @@ import org.estafette.device.Devices;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;
 import org.estafette.kernel.VectorModule;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Gpu;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.engine.torch.TorchTrials;
@@ -114,16 +114,13 @@ final class DeviceProcess {
     try {
       DeviceProof.Verdict verdict = trial.proof().proveAnew();
       found +=
-          String.format(
-              Locale.ROOT,
-              "loss off by %.1e, gradient by %.1e",
-              verdict.lossError(),
-              verdict.gradientError());
+          Texts.format(
+              "loss off by %.1e, gradient by %.1e", verdict.lossError(), verdict.gradientError());
       if (!verdict.agrees()) {
         return new Finding(Verdict.BAD, trial.name(), found + " (" + verdict.expected() + ")");
       }
       found += "; ";
-      found += String.format(Locale.ROOT, "%,.0f tokens/s", trial.speed().getAsDouble());
+      found += Texts.format("%,.0f tokens/s", trial.speed().getAsDouble());
       String sampling = trial.sampling().get();
       found += sampling.isEmpty() ? "" : "; samples " + sampling;
       return new Finding(Verdict.OK, trial.name(), found);

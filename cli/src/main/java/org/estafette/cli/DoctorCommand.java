@@ -36,6 +36,7 @@ import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProvider;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.VectorModule;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
@@ -268,10 +269,9 @@ final class DoctorCommand implements Callable<Integer> {
     report(
         true,
         "processors",
-        Runtime.getRuntime().availableProcessors()
-            + ", which the workers share; heap at most "
-            + (Runtime.getRuntime().maxMemory() >> 20)
-            + " MiB");
+        Texts.format(
+            "%s, which the workers share; heap at most %s MiB",
+            Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory() >> 20));
   }
 
   private void sharedMemory(RunConfig config) {
@@ -285,11 +285,8 @@ final class DoctorCommand implements Callable<Integer> {
         check.enough(),
         Platform.current().sharedMemory().name(),
         check.enough()
-            ? String.format(
-                Locale.ROOT,
-                "%,d MiB free, %,d needed",
-                check.freeBytes() >> 20,
-                check.neededBytes() >> 20)
+            ? Texts.format(
+                "%,d MiB free, %,d needed", check.freeBytes() >> 20, check.neededBytes() >> 20)
             : check.message());
     List<Path> stale = StaleDirectories.find(ShmCheck.sharedMemory());
     if (!stale.isEmpty()) {
@@ -297,13 +294,10 @@ final class DoctorCommand implements Callable<Integer> {
       report(
           true,
           "left over",
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%d folders of killed nodes in %s, %,d MiB; the next node that starts here removes"
                   + " them",
-              stale.size(),
-              ShmCheck.sharedMemory(),
-              bytes >> 20));
+              stale.size(), ShmCheck.sharedMemory(), bytes >> 20));
     }
   }
 
@@ -313,12 +307,9 @@ final class DoctorCommand implements Callable<Integer> {
       report(
           true,
           "socket buffer",
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%d KiB, so a member 50 ms away can send at most %.0f Mbit/s; %s lifts that limit",
-              window >> 10,
-              window * Byte.SIZE / 0.05 / 1e6,
-              ReceiveWindow.REMEDY));
+              window >> 10, window * Byte.SIZE / 0.05 / 1e6, ReceiveWindow.REMEDY));
     }
   }
 
@@ -336,10 +327,9 @@ final class DoctorCommand implements Callable<Integer> {
         report(
             false,
             "port " + port,
-            e.getMessage()
-                + " on "
-                + config.network().cluster().host()
-                + "; choose another: --port N, or 0 for any");
+            Texts.format(
+                "%s on %s; choose another: --port N, or 0 for any",
+                e.getMessage(), config.network().cluster().host()));
       }
     }
     if (all.isEmpty()) {
@@ -473,11 +463,10 @@ final class DoctorCommand implements Callable<Integer> {
           "open files",
           limit >= MIN_OPEN_FILES
               ? "at most " + limit
-              : "at most "
-                  + limit
-                  + " (expected >= "
-                  + MIN_OPEN_FILES
-                  + "): ulimit -n 4096, or LimitNOFILE= in the service's unit");
+              : Texts.format(
+                  "at most %s (expected >= %s): ulimit -n 4096, or LimitNOFILE= in the service's"
+                      + " unit",
+                  limit, MIN_OPEN_FILES));
     }
   }
 }

@@ -23,6 +23,7 @@ import org.estafette.device.DeviceLostException;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Secrets;
@@ -100,11 +101,10 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
         || command instanceof ServerCommand
         || command instanceof SimulateCommand
         || command instanceof SweepCommand) {
-      return "free up space for the run's folder, then continue with --resume. If the cache "
-          + UserCache.folder()
-          + " shares its disk, `estafette cache` shows what that takes, and "
-          + UserCache.VARIABLE
-          + " moves it";
+      return Texts.format(
+          "free up space for the run's folder, then continue with --resume. If the cache %s shares"
+              + " its disk, `estafette cache` shows what that takes, and %s moves it",
+          UserCache.folder(), UserCache.VARIABLE);
     }
     return command instanceof NodeCommand
         ? "free up space on this machine, then start the node again"

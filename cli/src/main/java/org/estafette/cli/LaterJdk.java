@@ -15,6 +15,7 @@ import org.estafette.cli.process.ChildJvm;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.kernel.KernelCheck.Finding;
 import org.estafette.kernel.KernelCheck.Verdict;
+import org.estafette.notice.Texts;
 
 /**
  * Admits a JDK after 25 once the kernels have passed their check on it. They use the Vector API,
@@ -71,13 +72,10 @@ record LaterJdk(Path mark, Function<CheckFolder, List<Finding>> check) {
 
   private static Optional<String> refusal(String reason) {
     return Optional.of(
-        "JDK "
-            + Runtime.version()
-            + " at "
-            + System.getProperty("java.home")
-            + " cannot be used, because "
-            + reason
-            + "\nName a JDK 25 with ESTAFETTE_JAVA_HOME, or take the release with Java inside.");
+        Texts.format(
+            "JDK %s at %s cannot be used, because %s\n"
+                + "Name a JDK 25 with ESTAFETTE_JAVA_HOME, or take the release with Java inside.",
+            Runtime.version(), System.getProperty("java.home"), reason));
   }
 
   private void remember() {
@@ -85,12 +83,10 @@ record LaterJdk(Path mark, Function<CheckFolder, List<Finding>> check) {
       CacheFiles.write(mark, part -> Files.writeString(part, Runtime.version() + "\n"));
     } catch (IOException e) {
       System.err.println(
-          "the kernels have passed, but "
-              + mark.getParent()
-              + " cannot record that ("
-              + UserCache.reason(e)
-              + "), so every start checks them; name a writable folder with "
-              + UserCache.VARIABLE);
+          Texts.format(
+              "the kernels have passed, but %s cannot record that (%s), so every start checks them;"
+                  + " name a writable folder with %s",
+              mark.getParent(), UserCache.reason(e), UserCache.VARIABLE));
     }
   }
 }

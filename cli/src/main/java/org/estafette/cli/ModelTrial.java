@@ -2,7 +2,6 @@ package org.estafette.cli;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -18,6 +17,7 @@ import org.estafette.kernel.KernelCheck.Verdict;
 import org.estafette.memory.Float32Vector;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.machine.SamplingSpeed;
@@ -79,15 +79,12 @@ final class ModelTrial {
     try (LocalTrainer trainer = parts.engine().newTrainer(0, null);
         Scorer scorer = parts.engine().newScorer()) {
       trainer.load(start);
-      ok("loading", String.format(Locale.ROOT, "%.1f s", secondsSince(began)));
+      ok("loading", Texts.format("%.1f s", secondsSince(began)));
       steps(trainer);
       // The plan has room for a validation too.
       scorer.load(start);
       double loss = scorer.score(1).loss();
-      judge(
-          "validation",
-          loss,
-          String.format(Locale.ROOT, "the base has a loss of %.3f on one batch", loss));
+      judge("validation", loss, Texts.format("the base has a loss of %.3f on one batch", loss));
       TextGenerator writer = scorer.generator();
       if (writer != null) {
         ok(
@@ -112,13 +109,9 @@ final class ModelTrial {
         judge(
             first ? "first step" : "speed",
             round.meanLoss(),
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%,.0f tokens/s%s, %.3f s a step, loss %.3f",
-                round.tokens() / seconds,
-                which,
-                seconds / steps,
-                round.meanLoss()));
+                round.tokens() / seconds, which, seconds / steps, round.meanLoss()));
       }
       if (last) {
         return;
@@ -149,8 +142,7 @@ final class ModelTrial {
     if (!Double.isNaN(found.expansionTokens())) {
       ok(
           "cost of q4_0",
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "expanding a matrix takes as long as multiplying it by %,.0f tokens",
               found.expansionTokens()));
     }
@@ -161,11 +153,9 @@ final class ModelTrial {
         new Finding(
             measured > planned ? Verdict.ABSENT : Verdict.OK,
             what,
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s, which is %.2f of the plan",
-                MemoryNeed.gigabytes(measured),
-                (double) measured / planned)));
+                MemoryNeed.gigabytes(measured), (double) measured / planned)));
   }
 
   private void note(Notice notice) {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.estafette.cli.process.Failures;
 import org.estafette.kernel.VectorModule;
+import org.estafette.notice.Require;
 
 /**
  * Runs the usual commands on a tiny model, in the current folder. The build lists the classes that
@@ -84,9 +85,7 @@ final class Rehearsal {
     return CompletableFuture.runAsync(
         () -> {
           int status = Main.execute(words.toArray(String[]::new));
-          if (status != 0) {
-            throw new IllegalStateException("`" + command + "` ended with status " + status);
-          }
+          Require.state(status == 0, "`%s` ended with status %s", command, status);
         },
         Thread.ofPlatform()::start);
   }

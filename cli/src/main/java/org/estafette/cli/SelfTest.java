@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.session.SoftwareVersions;
 import org.estafette.cli.process.ChildJvm;
@@ -16,6 +15,7 @@ import org.estafette.format.tokenizer.TokenizerCheck;
 import org.estafette.kernel.KernelCheck.Verdict;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.Checkpoint;
 import org.estafette.training.checkpoint.CheckpointStore;
@@ -155,12 +155,8 @@ record SelfTest(SelfTestReport report, CheckFolder folder) {
     int workers = summary.path("worker_losses").path("each").size();
     int restarts = summary.path("worker_restarts").asInt();
     String found =
-        String.format(
-            Locale.ROOT,
-            "%d worker processes, %d restarts, validation loss %.2f",
-            workers,
-            restarts,
-            loss);
+        Texts.format(
+            "%d worker processes, %d restarts, validation loss %.2f", workers, restarts, loss);
     if (workers == WORKERS && restarts == 0 && loss < LEARNED) {
       return found;
     }

@@ -2,12 +2,12 @@ package org.estafette.cli;
 
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.regex.Pattern;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.file.Phrases;
 import org.estafette.kernel.KernelCheck.Verdict;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.Secrets;
 
 /** Prints the self-test's findings so that they can be published: paths do not name the user. */
@@ -32,7 +32,7 @@ final class SelfTestReport {
           case ABSENT -> "note";
           case BAD -> "BAD";
         };
-    String head = String.format(Locale.ROOT, "  %-4s %-14s ", word, what);
+    String head = Texts.format("  %-4s %-14s ", word, what);
     for (String line : found.split("\\R", -1)) {
       out.println(head + anonymous(line));
       head = " ".repeat(head.length());

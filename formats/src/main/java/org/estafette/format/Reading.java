@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
+import org.estafette.notice.Texts;
 
 /**
  * The ways in which a run can depart from the usual reading of text and chats. Each gives other
@@ -88,9 +89,9 @@ public enum Reading {
               .findAny()
               .orElseThrow(() ->
                   new IllegalArgumentException(
-                      "data.reading has \""
-                          + word
-                          + "\" (expected the words that the run wrote)")));
+                      Texts.format(
+                          "data.reading has \"%s\" (expected the words that the run wrote)",
+                          word))));
     }
     return all;
   }

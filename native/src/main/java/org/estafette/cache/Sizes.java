@@ -1,6 +1,7 @@
 package org.estafette.cache;
 
 import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** Writes sizes and times for messages. */
 public final class Sizes {
@@ -9,7 +10,7 @@ public final class Sizes {
   /** For example 300 kB, 2.5 MB or 9.0 GB. */
   public static String bytes(long bytes) {
     if (bytes >= 1_000_000_000) {
-      return String.format(Locale.ROOT, "%,.1f GB", bytes / 1e9);
+      return Texts.format("%,.1f GB", bytes / 1e9);
     }
     if (bytes >= 1_000_000) {
       return String.format(Locale.ROOT, bytes < 100_000_000 ? "%.1f MB" : "%.0f MB", bytes / 1e6);

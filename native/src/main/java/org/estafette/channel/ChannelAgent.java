@@ -23,6 +23,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,12 +105,10 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       release();
       if (String.valueOf(e.getMessage()).contains("Address already in use")) {
         throw new ChannelException(
-            "UDP port "
-                + config.udpHost()
-                + ":"
-                + config.udpPort()
-                + " is in use (expected a free one for tensors); choose another with --set"
-                + " channel.port=N, or 0 for any free port",
+            Texts.format(
+                "UDP port %s:%s is in use (expected a free one for tensors); choose another with"
+                    + " --set channel.port=N, or 0 for any free port",
+                config.udpHost(), config.udpPort()),
             e);
       }
       throw e instanceof ChannelException
@@ -182,11 +181,9 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       Thread.yield();
     }
     throw new ChannelException(
-        "udp="
-            + address
-            + " could not be bound within "
-            + config.driverTimeout()
-            + " (expected a free port)",
+        Texts.format(
+            "udp=%s could not be bound within %s (expected a free port)",
+            address, config.driverTimeout()),
         null);
   }
 
@@ -205,12 +202,9 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       finish(
           frame,
           SendOutcome.QUEUE_FULL,
-          "frames waiting for "
-              + frame.to
-              + "="
-              + (count.get() - 1)
-              + ", limit="
-              + config.queueFrames());
+          Texts.format(
+              "frames waiting for %s=%s, limit=%s",
+              frame.to, count.get() - 1, config.queueFrames()));
     } else {
       enqueue(frame);
     }

@@ -2,6 +2,7 @@ package org.estafette.channel;
 
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +34,7 @@ public record Endpoint(
   public Endpoint {
     Objects.requireNonNull(host, "host");
     Objects.requireNonNull(directory, "directory");
-    if (stream <= 0) {
-      throw new IllegalArgumentException("stream=" + stream + " (expected > 0)");
-    }
+    Require.argument(stream > 0, "stream=%s (expected > 0)", stream);
     if (udp != null && !udp.matches("(\\[[0-9a-fA-F:.%a-z]+]|[A-Za-z0-9._-]+):[0-9]{1,5}")) {
       throw new IllegalArgumentException("udp=" + udp + " (expected host:port)");
     }

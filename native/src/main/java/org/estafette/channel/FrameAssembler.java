@@ -4,10 +4,10 @@ import io.aeron.Image;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
 import java.nio.ByteBuffer;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -373,8 +373,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
     if (length < FrameFormat.CONTINUE_BYTES) {
       return "fragment of " + length + " bytes (expected >= " + FrameFormat.CONTINUE_BYTES + ")";
     }
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "fragment of %d bytes: magic=%08x (expected %08x), version=%d (expected %d), type=%d,"
             + " flags=%d, run=%d, frame=%d (expected %d), body offset=%d (expected %d)",
         length,

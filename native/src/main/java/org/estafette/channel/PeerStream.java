@@ -7,6 +7,7 @@ import io.aeron.exceptions.AeronException;
 import io.aeron.exceptions.RegistrationException;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,11 +173,9 @@ final class PeerStream {
     if (now - unconnectedSince > limit) {
       fail(
           everConnected ? SendOutcome.PEER_LOST : SendOutcome.NOT_CONNECTED,
-          to
-              + " silent for "
-              + (now - unconnectedSince) / 1_000_000
-              + " ms > limit="
-              + limit / 1_000_000);
+          Texts.format(
+              "%s silent for %s ms > limit=%s",
+              to, (now - unconnectedSince) / 1_000_000, limit / 1_000_000));
     }
   }
 

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.UnresolvedAddressException;
 import org.agrona.CloseHelper;
+import org.estafette.notice.Texts;
 
 /**
  * Answers a {@link PacketProbe} at the port of a channel that is not open yet, so that a node can
@@ -36,11 +37,9 @@ public final class ProbeResponder implements AutoCloseable {
     } catch (IOException | UnresolvedAddressException e) {
       CloseHelper.quietClose(socket);
       throw new ChannelException(
-          "udp="
-              + Endpoint.at(host, port)
-              + " cannot be bound: "
-              + e.getMessage()
-              + " (expected a free port at an address of this machine)",
+          Texts.format(
+              "udp=%s cannot be bound: %s (expected a free port at an address of this machine)",
+              Endpoint.at(host, port), e.getMessage()),
           e);
     }
     ProbeResponder responder = new ProbeResponder(socket, run);

@@ -10,7 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 
 /**
@@ -87,14 +87,9 @@ final class RingFile implements AutoCloseable {
       if (magic != MAGIC || capacity != ring.capacity()) {
         ring.close();
         throw new IOException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s: magic=%x, capacity=%d (expected %x, %d)",
-                path,
-                magic,
-                capacity,
-                MAGIC,
-                file.size() - DATA_AT));
+                path, magic, capacity, MAGIC, file.size() - DATA_AT));
       }
       return ring;
     }

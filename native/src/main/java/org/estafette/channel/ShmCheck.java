@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 
 /**
@@ -55,12 +55,9 @@ public record ShmCheck(Path place, long freeBytes, long neededBytes) {
   /** The result in one sentence, including what to do if there is not enough space. */
   public String message() {
     String figures =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%s: %.0f MiB free (expected >= %.0f MiB for the tensor channel)",
-            place,
-            freeBytes / 1048576.0,
-            neededBytes / 1048576.0);
+            place, freeBytes / 1048576.0, neededBytes / 1048576.0);
     return enough()
         ? figures
         : figures

@@ -5,6 +5,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,10 +128,8 @@ public final class TensorChannel implements AutoCloseable {
       long bit,
       SendCallback done) {
     long bits = 8 * (meta.length + payloadBytes);
-    if (bits <= 0) {
-      throw new IllegalArgumentException(
-          "frame without metadata and payload (expected at least one byte to damage)");
-    }
+    Require.argument(
+        bits > 0, "frame without metadata and payload (expected at least one byte to damage)");
     // It stands for a frame that is lost on the way, and so takes no other's place.
     agent.enqueue(frame(to, header, meta, payload, payloadBytes, Math.floorMod(bit, bits), done));
   }
@@ -175,11 +175,9 @@ public final class TensorChannel implements AutoCloseable {
     }
     if (bytes < 0 || bytes > capacity || bytes > config.maxPayloadBytes()) {
       throw new IllegalArgumentException(
-          "payloadBytes="
-              + bytes
-              + " (expected 0 to "
-              + Math.min(capacity, config.maxPayloadBytes())
-              + ": the vector, and the channel's limit)");
+          Texts.format(
+              "payloadBytes=%s (expected 0 to %s: the vector, and the channel's limit)",
+              bytes, Math.min(capacity, config.maxPayloadBytes())));
     }
   }
 

@@ -2,8 +2,8 @@ package org.estafette.device;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.platform.VirtualMemory;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +35,9 @@ final class CpuMemory implements DeviceArena {
     long available = ProcessMemory.available();
     if (bytes > available) {
       throw new DeviceMemoryException(
-          String.format(
-                  Locale.ROOT,
+          Texts.format(
                   "cpu: %s needs %,d bytes (expected at most the %,d bytes available; use a",
-                  purpose,
-                  bytes,
-                  available)
+                  purpose, bytes, available)
               + " smaller batch, fewer workers or a smaller model)");
     }
     if (bytes >= HUGE_PAGE) {
@@ -59,12 +56,8 @@ final class CpuMemory implements DeviceArena {
     } catch (OutOfMemoryError e) {
       arena.close();
       throw new DeviceMemoryException(
-          String.format(
-              Locale.ROOT,
-              "cpu: %s needs %,d bytes outside the heap (%s)",
-              purpose,
-              bytes,
-              e.getMessage()));
+          Texts.format(
+              "cpu: %s needs %,d bytes outside the heap (%s)", purpose, bytes, e.getMessage()));
     }
   }
 

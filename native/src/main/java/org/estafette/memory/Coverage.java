@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /**
  * The elements of a flat vector that a worker trains, as ascending ranges that do not touch each
@@ -128,7 +128,7 @@ public final class Coverage {
   public String toString() {
     return isAll()
         ? "all parameters"
-        : String.format(Locale.ROOT, "%,d elements in %,d ranges", size(), ranges());
+        : Texts.format("%,d elements in %,d ranges", size(), ranges());
   }
 
   /** Collects ranges, which may overlap and come in any order. */

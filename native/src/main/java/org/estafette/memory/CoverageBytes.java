@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * A {@link Coverage} in few bytes. Equally long ranges at equal distances become one triple of gap,
@@ -49,13 +51,11 @@ public final class CoverageBytes {
       deflater.deflate(bytes);
       if (!deflater.finished() || r > MAX_RANGES || triples.size() > MAX_TRIPLE_BYTES) {
         throw new IllegalArgumentException(
-            "a coverage of "
-                + coverage
-                + " is too irregular to travel with a push (expected at most "
-                + MAX_RANGES
-                + " ranges that "
-                + MAX_BYTES
-                + " bytes describe): let a worker train parameters that lie next to each other");
+            Texts.format(
+                "a coverage of %s is too irregular to travel with a push (expected at most %s"
+                    + " ranges that %s bytes describe): let a worker train parameters that lie next"
+                    + " to each other",
+                coverage, MAX_RANGES, MAX_BYTES));
       }
       byte[] written = new byte[bytes.position()];
       bytes.get(0, written);
@@ -73,9 +73,7 @@ public final class CoverageBytes {
     try (Inflater inflater = new Inflater(true)) {
       inflater.setInput(bytes);
       inflater.inflate(triples);
-      if (!inflater.finished()) {
-        throw new IllegalArgumentException("the coverage is truncated or too long");
-      }
+      Require.argument(inflater.finished(), "the coverage is truncated or too long");
       return ranges(triples.flip());
     } catch (DataFormatException | BufferUnderflowException e) {
       throw new IllegalArgumentException("the coverage is damaged", e);

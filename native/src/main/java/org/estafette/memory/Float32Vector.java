@@ -8,6 +8,7 @@ import org.estafette.kernel.AdamStep;
 import org.estafette.kernel.LinearStep;
 import org.estafette.kernel.ParallelCopy;
 import org.estafette.kernel.ParallelOuterKernels;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,13 +65,9 @@ public final class Float32Vector implements FlatVector {
     }
     if (segment.byteSize() % Float.BYTES != 0 || segment.address() % Float.BYTES != 0) {
       throw new IllegalArgumentException(
-          "segment: address="
-              + segment.address()
-              + ", bytes="
-              + segment.byteSize()
-              + " (expected multiples of "
-              + Float.BYTES
-              + ")");
+          Texts.format(
+              "segment: address=%s, bytes=%s (expected multiples of %s)",
+              segment.address(), segment.byteSize(), Float.BYTES));
     }
     return new Float32Vector(segment);
   }
@@ -93,15 +90,9 @@ public final class Float32Vector implements FlatVector {
   public Float32Vector view(TensorSpec spec) {
     if (spec.offset() + spec.size() > length) {
       throw new IllegalArgumentException(
-          "tensor "
-              + spec.name()
-              + ": offset="
-              + spec.offset()
-              + ", size="
-              + spec.size()
-              + " (expected to end within length="
-              + length
-              + ")");
+          Texts.format(
+              "tensor %s: offset=%s, size=%s (expected to end within length=%s)",
+              spec.name(), spec.offset(), spec.size(), length));
     }
     return new Float32Vector(
         segment.asSlice(spec.offset() * Float.BYTES, spec.size() * Float.BYTES));

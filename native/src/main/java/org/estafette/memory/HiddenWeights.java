@@ -1,6 +1,6 @@
 package org.estafette.memory;
 
-import java.util.Locale;
+import org.estafette.notice.Require;
 
 /**
  * A tensor with the weights of a hidden layer. Optimizers such as Muon treat it as matrices, and
@@ -18,16 +18,13 @@ public record HiddenWeights(TensorSpec tensor, int parts) {
   public HiddenWeights {
     int rows = rows(tensor);
     long longer = Math.max(rows, tensor.size() / rows);
-    if (parts < 1 || longer % parts != 0) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "tensor %s: parts=%d (expected a divisor of %d, the longer side of shape=%s)",
-              tensor.name(),
-              parts,
-              longer,
-              tensor.shape()));
-    }
+    Require.argument(
+        parts >= 1 && longer % parts == 0,
+        "tensor %s: parts=%d (expected a divisor of %d, the longer side of shape=%s)",
+        tensor.name(),
+        parts,
+        longer,
+        tensor.shape());
   }
 
   /** Rows of the whole tensor. */

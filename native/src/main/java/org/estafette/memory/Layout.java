@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apiguardian.api.API;
+import org.estafette.notice.Require;
 
 /**
  * The position of each named tensor inside a flat vector. Tensors start at multiples of {@link
@@ -153,9 +154,7 @@ public final class Layout {
      * @throws IllegalArgumentException if the tensor cannot be divided like this
      */
     public Builder hidden(int parts) {
-      if (tensors.isEmpty()) {
-        throw new IllegalStateException("no tensor to mark as hidden (expected add before hidden)");
-      }
+      Require.state(!tensors.isEmpty(), "no tensor to mark as hidden (expected add before hidden)");
       hidden.add(new HiddenWeights(tensors.getLast(), parts));
       return this;
     }

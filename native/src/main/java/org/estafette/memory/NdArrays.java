@@ -3,6 +3,7 @@ package org.estafette.memory;
 import java.lang.ref.Cleaner;
 import org.bytedeco.javacpp.FloatPointer;
 import org.bytedeco.javacpp.Pointer;
+import org.estafette.notice.Texts;
 import org.nd4j.linalg.api.buffer.DataBuffer;
 import org.nd4j.linalg.api.buffer.DataType;
 import org.nd4j.linalg.api.ndarray.INDArray;
@@ -43,11 +44,9 @@ public final class NdArrays {
     }
     if (size != vector.length() || size == 0) {
       throw new IllegalArgumentException(
-          "shape="
-              + java.util.Arrays.toString(shape)
-              + " (expected a product of length="
-              + vector.length()
-              + ", and at least one element)");
+          Texts.format(
+              "shape=%s (expected a product of length=%s, and at least one element)",
+              java.util.Arrays.toString(shape), vector.length()));
     }
     DataBuffer buffer =
         Nd4j.createBuffer(

@@ -1,11 +1,11 @@
 package org.estafette.memory;
 
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import org.estafette.kernel.WeightFormat;
+import org.estafette.notice.Texts;
 
 /** The tensors of a model that is only read, each where it is stored and in its own format. */
 public final class StoredWeights {
@@ -24,13 +24,9 @@ public final class StoredWeights {
       StoredMatrix matrix = tensors.apply(tensor);
       if (matrix.size() != tensor.size() || matrix.columns() != StoredMatrix.columnsOf(tensor)) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s has %d × %d weights (expected the shape %s)",
-                tensor.name(),
-                matrix.rows(),
-                matrix.columns(),
-                tensor.shape()));
+                tensor.name(), matrix.rows(), matrix.columns(), tensor.shape()));
       }
       matrices.put(tensor.name(), matrix);
     }

@@ -3,6 +3,7 @@ package org.estafette.memory;
 import java.util.List;
 import java.util.Objects;
 import org.apiguardian.api.API;
+import org.estafette.notice.Require;
 
 /**
  * A named tensor inside a flat vector.
@@ -25,16 +26,12 @@ public record TensorSpec(String name, List<Integer> shape, long offset) {
             "tensor " + name + ": shape=" + shape + " (expected sizes > 0)");
       }
     }
-    if (offset < 0 || offset % Layout.ALIGNMENT != 0) {
-      throw new IllegalArgumentException(
-          "tensor "
-              + name
-              + ": offset="
-              + offset
-              + " (expected a multiple of "
-              + Layout.ALIGNMENT
-              + ")");
-    }
+    Require.argument(
+        offset >= 0 && offset % Layout.ALIGNMENT == 0,
+        "tensor %s: offset=%s (expected a multiple of %s)",
+        name,
+        offset,
+        Layout.ALIGNMENT);
   }
 
   /** Number of elements. */

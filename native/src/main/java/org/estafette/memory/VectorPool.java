@@ -4,6 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,14 +33,8 @@ public final class VectorPool {
   private int outstanding;
 
   private VectorPool(String name, Precision precision, long length, int capacity) {
-    if (length < 0) {
-      throw new IllegalArgumentException(
-          "pool " + name + ": length=" + length + " (expected >= 0)");
-    }
-    if (capacity < 1) {
-      throw new IllegalArgumentException(
-          "pool " + name + ": capacity=" + capacity + " (expected >= 1)");
-    }
+    Require.argument(length >= 0, "pool %s: length=%s (expected >= 0)", name, length);
+    Require.argument(capacity >= 1, "pool %s: capacity=%s (expected >= 1)", name, capacity);
     this.name = name;
     this.precision = precision;
     this.length = length;
@@ -93,11 +89,9 @@ public final class VectorPool {
     Lease lease = tryLease();
     if (lease == null) {
       throw new IllegalStateException(
-          "pool "
-              + name
-              + ": all "
-              + capacity
-              + " vectors are leased (close leases sooner, or raise the capacity)");
+          Texts.format(
+              "pool %s: all %s vectors are leased (close leases sooner, or raise the capacity)",
+              name, capacity));
     }
     return lease;
   }
@@ -272,12 +266,10 @@ public final class VectorPool {
 
     private IllegalStateException closed(String call) {
       return new IllegalStateException(
-          "pool "
-              + pool.name
-              + ": "
-              + call
-              + " on a lease that its last holder has closed (expected one close for the lease and"
-              + " one for every retain)");
+          Texts.format(
+              "pool %s: %s on a lease that its last holder has closed (expected one close for the"
+                  + " lease and one for every retain)",
+              pool.name, call));
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.discovery.MulticastDns;
+import org.estafette.notice.Texts;
 import org.estafette.training.invitation.GatewayAddress;
 import org.estafette.training.invitation.Invitation;
 import org.estafette.training.invitation.InvitationFile;
@@ -100,12 +101,11 @@ final class AddressWatch implements AutoCloseable {
   }
 
   private String describe(List<GatewayAddress> gone, boolean renewed) {
-    return "this machine is no longer at "
-        + hosts(gone)
-        + ", but at "
-        + hosts(without(known, List.of()))
-        + "; nodes in its network find it by mDNS"
-        + (renewed ? ", and others need the new " + invitationFile : ", or by its name");
+    return Texts.format(
+        "this machine is no longer at %s, but at %s; nodes in its network find it by mDNS%s",
+        hosts(gone),
+        hosts(without(known, List.of())),
+        renewed ? ", and others need the new " + invitationFile : ", or by its name");
   }
 
   private List<GatewayAddress> without(List<InetAddress> some, List<InetAddress> others) {

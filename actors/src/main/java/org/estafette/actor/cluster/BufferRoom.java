@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.Endpoint;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ChannelTerm;
 import org.estafette.training.config.RunConfig;
 
@@ -77,11 +78,9 @@ final class BufferRoom {
     if (bytes > free) {
       return new RouteService.Reserved(
           0,
-          "the coordinator has "
-              + (Math.max(0, free) >> 20)
-              + " MiB of shared memory left (expected "
-              + Math.ceilDiv(bytes, 1 << 20)
-              + " MiB for this node)");
+          Texts.format(
+              "the coordinator has %s MiB of shared memory left (expected %s MiB for this node)",
+              Math.max(0, free) >> 20, Math.ceilDiv(bytes, 1 << 20)));
     }
     promised.put(member, bytes);
     return new RouteService.Reserved(term, null);

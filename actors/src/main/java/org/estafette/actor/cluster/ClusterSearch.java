@@ -20,6 +20,7 @@ import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.ProbeResult;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -256,12 +257,9 @@ final class ClusterSearch {
     }
     if (m.last()) {
       return JoinException.temporary(
-          "no server found via "
-              + source
-              + " within "
-              + config.network().cluster().timeout().toSeconds()
-              + " s: "
-              + m.text());
+          Texts.format(
+              "no server found via %s within %s s: %s",
+              source, config.network().cluster().timeout().toSeconds(), m.text()));
     }
     if (!m.text().equals(lastReported)) {
       lastReported = m.text();

@@ -21,6 +21,7 @@ import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.https.HttpsPort;
 import org.estafette.actor.https.PortLimits;
 import org.estafette.actor.https.Services;
+import org.estafette.notice.Texts;
 import org.estafette.training.invitation.Invitations;
 import org.estafette.training.invitation.MachineAddresses;
 import org.estafette.training.record.LongWait;
@@ -163,11 +164,10 @@ final class GatewayPorts {
         if (!reported) {
           LOG.warn("the gateway waits for its port: {}", e.getMessage());
           run.note(
-              "another run or program has port "
-                  + number
-                  + "; "
-                  + who
-                  + " can join this run only when that has ended");
+              Texts.format(
+                  "another run or program has port %s; %s can join this run only when that has"
+                      + " ended",
+                  number, who));
         }
         wait.waiting(
             "another run or program to free port " + number + ", at which " + who + " join");

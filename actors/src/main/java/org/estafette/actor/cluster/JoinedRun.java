@@ -14,6 +14,7 @@ import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.fault.NodeFaults;
@@ -130,11 +131,10 @@ public final class JoinedRun implements AutoCloseable {
     boolean same = before != null && before.firstRun() == found.firstRun();
     if (before != null && !same && !anyRun) {
       throw JoinException.permanent(
-          "the coordinator has started "
-              + found.title()
-              + " (expected this node's "
-              + before.title()
-              + "); start the node again to join it, or with --stay to join every run");
+          Texts.format(
+              "the coordinator has started %s (expected this node's %s); start the node again to"
+                  + " join it, or with --stay to join every run",
+              found.title(), before.title()));
     }
     return same;
   }

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.gateway.Gateway;
 import org.estafette.actor.gateway.Greeting;
+import org.estafette.notice.Texts;
 import org.estafette.training.invitation.Issued;
 import org.estafette.training.invitation.PairedMachines;
 import org.estafette.training.monitor.WorkerStatus;
@@ -103,12 +104,10 @@ final class MachineRoll {
     if (machine.replaced() && !twins.isGivenUp(id)) {
       for (Issued clone : machines.restore(machine)) {
         notes.accept(
-            "two machines had one secret, as after cloning a disk; "
-                + machines.withId(id).orElse(machine).label()
-                + " keeps it, and the one with invitation "
-                + clone.line()
-                + " is listed as "
-                + clone.label());
+            Texts.format(
+                "two machines had one secret, as after cloning a disk; %s keeps it, and the one"
+                    + " with invitation %s is listed as %s",
+                machines.withId(id).orElse(machine).label(), clone.line(), clone.label()));
       }
     }
     List<String> hosts = twins.twins(id, Collections.frequency(linked, id), clock.instant());

@@ -36,6 +36,8 @@ import org.estafette.actor.chaos.RemotingCut;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.protocol.ProtocolVersion;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ClusterSection;
 import org.estafette.training.config.section.ClusterSection.Survivors;
@@ -273,10 +275,9 @@ public final class NodeActorSystem {
   }
 
   private static Config tls(RunConfig config) {
-    if (config.network().security().automatic()) {
-      throw new IllegalStateException(
-          "a node without keys (expected security.keys or security.open)");
-    }
+    Require.state(
+        !config.network().security().automatic(),
+        "a node without keys (expected security.keys or security.open)");
     return KeyFolder.of(config.network().security())
         .map(keys -> {
           keys.warnings().forEach(LOG::warn);
@@ -302,13 +303,10 @@ public final class NodeActorSystem {
       if (t instanceof BindException
           || String.valueOf(t.getMessage()).contains("Address already in use")) {
         return new PortInUseException(
-            "port "
-                + port
-                + " on "
-                + host
-                + " is in use (expected a free one); choose another with "
-                + setting
-                + ", or 0 for any free port");
+            Texts.format(
+                "port %s on %s is in use (expected a free one); choose another with %s, or 0 for"
+                    + " any free port",
+                port, host, setting));
       }
       if (t instanceof UnknownHostException || t instanceof UnresolvedAddressException) {
         return notLocal(host);

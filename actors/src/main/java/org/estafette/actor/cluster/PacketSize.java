@@ -8,6 +8,7 @@ import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
 import org.estafette.channel.ProbeResponder;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ChannelSection;
 
@@ -85,11 +86,8 @@ record PacketSize(int bytes, String note) {
   }
 
   String describe(RunDescription run) {
-    return "UDP to "
-        + run.server().udp()
-        + ", packets of "
-        + bytes
-        + " bytes"
-        + (note.isEmpty() ? "" : ", because " + note);
+    return Texts.format(
+        "UDP to %s, packets of %s bytes%s",
+        run.server().udp(), bytes, note.isEmpty() ? "" : ", because " + note);
   }
 }

@@ -23,6 +23,7 @@ import org.estafette.channel.ChannelException;
 import org.estafette.device.DeviceLostException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.files.Backoff;
@@ -281,10 +282,9 @@ public final class RejoinLoop implements AutoCloseable {
   private void giveUp(Ending loss) {
     if (loss.failure() != null) {
       throw JoinException.temporary(
-          loss.failure().getMessage()
-              + "; this node could not rejoin within "
-              + limit()
-              + " (cluster.rejoin-within)");
+          Texts.format(
+              "%s; this node could not rejoin within %s (cluster.rejoin-within)",
+              loss.failure().getMessage(), limit()));
     }
   }
 

@@ -11,6 +11,7 @@ import org.estafette.channel.ChannelListener;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +40,10 @@ final class TensorTrial {
       throw new ChannelException(tensor + " could not be sent: " + e.getMessage(), e);
     } catch (TimeoutException e) {
       throw new ChannelException(
-          tensor
-              + " did not come back within "
-              + TIMEOUT_SECONDS
-              + " s, although single packets arrive; the coordinator's log may say why, and --route"
-              + " tls avoids UDP",
+          Texts.format(
+              "%s did not come back within %s s, although single packets arrive; the coordinator's"
+                  + " log may say why, and --route tls avoids UDP",
+              tensor, TIMEOUT_SECONDS),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

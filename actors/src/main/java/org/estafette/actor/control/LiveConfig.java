@@ -1,13 +1,13 @@
 package org.estafette.actor.control;
 
 import java.io.IOException;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.schedule.WarmupStableDecay;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ChangeableKeys;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
@@ -73,11 +73,10 @@ public final class LiveConfig {
     }
     if (keys.containsKey("tokens") && changed.tokens() <= done) {
       return new Reply.Conflict(
-          "estafette.tokens = "
-              + changed.tokens()
-              + " (expected more than the "
-              + done
-              + " already trained on; to end the run now, stop it)");
+          Texts.format(
+              "estafette.tokens = %s (expected more than the %s already trained on; to end the run"
+                  + " now, stop it)",
+              changed.tokens(), done));
     }
     String text = ConfigWriter.render(changed);
     try {
@@ -107,8 +106,7 @@ public final class LiveConfig {
         || !ofWorkers.schedule().kind().name().equals(WarmupStableDecay.Provider.KIND)) {
       return "";
     }
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         " (but the learning rate still reaches 0 after %,d tokens, %s; stop the run and resume it"
             + " to move the cooldown)",
         ofWorkers.tokens(),

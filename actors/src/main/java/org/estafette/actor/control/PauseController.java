@@ -3,13 +3,13 @@ package org.estafette.actor.control;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Locale;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.record.Metric;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +74,7 @@ public final class PauseController {
     }
     answer(new Reply.Done("paused by " + by + ", and resumed meanwhile by " + m.by()));
     double pausedSeconds = pausable.resume();
-    String text = String.format(Locale.ROOT, "resumed by %s after %.1f s", m.by(), pausedSeconds);
+    String text = Texts.format("resumed by %s after %.1f s", m.by(), pausedSeconds);
     log.event(Metric.RunKind.RESUMED, text);
     workers.forEach(e -> e.actor().tell(new WorkerMessage.Resume(pause)));
     m.reply().complete(new Reply.Done(text));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +53,9 @@ final class DnsLookup implements AddressSource {
       List<HostPort> found = services(service.group(3), service.group(1), service.group(2));
       if (found.isEmpty()) {
         throw new LookupException(
-            "DNS has no SRV record "
-                + name
-                + " (expected one per node; check with `dig SRV "
-                + name
-                + "`)");
+            Texts.format(
+                "DNS has no SRV record %s (expected one per node; check with `dig SRV %s`)",
+                name, name));
       }
       return found;
     }
@@ -72,11 +71,10 @@ final class DnsLookup implements AddressSource {
       }
     } catch (UnknownHostException e) {
       throw new LookupException(
-          "the name "
-              + name
-              + " does not resolve; check with `getent hosts "
-              + name
-              + "` (in Kubernetes, a headless service resolves once one of its pods is running)");
+          Texts.format(
+              "the name %s does not resolve; check with `getent hosts %s` (in Kubernetes, a"
+                  + " headless service resolves once one of its pods is running)",
+              name, name));
     }
     return List.copyOf(all);
   }

@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.notice.Require;
 
 /** The address of a node. An IPv6 host has no brackets, and is in {@link #canonical} form. */
 public record HostPort(String host, int port) implements Comparable<HostPort> {
@@ -16,9 +17,7 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
       Pattern.compile("(?:\\[([0-9a-fA-F:]+)]|([A-Za-z0-9._-]+)):([0-9]{1,5})");
 
   public HostPort {
-    if (port < 1 || port > 65535) {
-      throw new IllegalArgumentException("port=" + port + " (expected 1 … 65535)");
-    }
+    Require.argument(port >= 1 && port <= 65535, "port=%s (expected 1 … 65535)", port);
     host = canonical(host);
   }
 

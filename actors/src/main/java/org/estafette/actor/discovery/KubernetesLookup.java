@@ -26,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
+import org.estafette.notice.Texts;
 import org.estafette.training.text.Json;
 
 /**
@@ -61,11 +62,10 @@ record KubernetesLookup(String selector, Path account, Map<String, String> envir
     }
     if (all.isEmpty()) {
       throw new LookupException(
-          "the Kubernetes API has no running pod with "
-              + selector
-              + " and a port named "
-              + PORT
-              + " (expected the coordinator's, see conf/k8s/)");
+          Texts.format(
+              "the Kubernetes API has no running pod with %s and a port named %s (expected the"
+                  + " coordinator's, see conf/k8s/)",
+              selector, PORT));
     }
     return List.copyOf(all);
   }
@@ -97,22 +97,15 @@ record KubernetesLookup(String selector, Path account, Map<String, String> envir
     } catch (ExecutionException | TimeoutException e) {
       throw failure(
           e.getCause() instanceof SSLException tls
-              ? "TLS with "
-                  + api
-                  + " has failed: "
-                  + tls.getMessage()
-                  + " (expected a certificate of the authority in "
-                  + account.resolve("ca.crt")
-                  + ")"
+              ? Texts.format(
+                  "TLS with %s has failed: %s (expected a certificate of the authority in %s)",
+                  api, tls.getMessage(), account.resolve("ca.crt"))
               : api + " does not answer; does a network policy keep this pod from it?");
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw failure(
-          "the request to "
-              + api
-              + " has failed with "
-              + e.getClass().getSimpleName()
-              + "; check the files in "
-              + account);
+          Texts.format(
+              "the request to %s has failed with %s; check the files in %s",
+              api, e.getClass().getSimpleName(), account));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LookupException("interrupted");

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import org.estafette.notice.Texts;
 
 public final class LocalAddress {
   private LocalAddress() {}
@@ -37,11 +38,9 @@ public final class LocalAddress {
               + " --host ADDRESS");
     } catch (IOException | UncheckedIOException e) {
       throw JoinException.temporary(
-          "no route from this machine to "
-              + other
-              + " ("
-              + e.getMessage()
-              + "); set this node's address with --host ADDRESS");
+          Texts.format(
+              "no route from this machine to %s (%s); set this node's address with --host ADDRESS",
+              other, e.getMessage()));
     }
   }
 

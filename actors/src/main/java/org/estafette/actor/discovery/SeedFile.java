@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.notice.Texts;
 
 /** A file with one address per line. Empty lines and comments after {@code #} are ignored. */
 record SeedFile(Path path) implements AddressSource {
@@ -30,10 +31,9 @@ record SeedFile(Path path) implements AddressSource {
             HostPort.parse(line)
                 .orElseThrow(() ->
                     new LookupException(
-                        path
-                            + ":"
-                            + number
-                            + ": this line is not an address (expected one HOST:PORT per line)")));
+                        Texts.format(
+                            "%s:%s: this line is not an address (expected one HOST:PORT per line)",
+                            path, number))));
       }
     }
     if (all.isEmpty()) {

@@ -13,6 +13,7 @@ import org.estafette.channel.DropReason;
 import org.estafette.channel.FrameHeader;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.estafette.training.transport.PacketFrames;
 import org.estafette.training.wire.UpdateCodec;
 import org.jspecify.annotations.Nullable;
@@ -60,13 +61,11 @@ final class FrameReader {
     int metaBytes = first.remaining() - FrameWriter.HEADER_BYTES;
     if (metaBytes < 0 || metaBytes > MAX_META_BYTES) {
       throw new ProtocolException(
-          "a frame begins with "
-              + first.remaining()
-              + " bytes (expected "
-              + FrameWriter.HEADER_BYTES
-              + " to "
-              + (FrameWriter.HEADER_BYTES + MAX_META_BYTES)
-              + ")");
+          Texts.format(
+              "a frame begins with %s bytes (expected %s to %s)",
+              first.remaining(),
+              FrameWriter.HEADER_BYTES,
+              FrameWriter.HEADER_BYTES + MAX_META_BYTES));
     }
     checksum.reset();
     checksum.update(first.duplicate());

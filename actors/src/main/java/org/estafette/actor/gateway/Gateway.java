@@ -29,6 +29,7 @@ import org.estafette.actor.protocol.ProtocolVersion;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.notice.Texts;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -175,12 +176,10 @@ public final class Gateway implements AutoCloseable {
     if (!NODE_KEY.matcher(hello.node()).matches() || RESERVED.matcher(hello.node()).matches()) {
       List<String> words = RegisteredWorker.OWN_KEYS;
       return new LinkMessage.Refused(
-          "this node's key cannot be used (expected at most 128 ASCII letters, digits, '-', '_' and"
-              + " '.', and none of '"
-              + String.join("', '", words.subList(0, words.size() - 1))
-              + "' and '"
-              + words.getLast()
-              + "'); choose another with --key",
+          Texts.format(
+              "this node's key cannot be used (expected at most 128 ASCII letters, digits, '-', '_'"
+                  + " and '.', and none of '%s' and '%s'); choose another with --key",
+              String.join("', '", words.subList(0, words.size() - 1)), words.getLast()),
           true);
     }
     if (hello.run() != run.run() || closed) {

@@ -21,6 +21,7 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.channel.SendOutcome;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.files.Backoff;
 import org.estafette.training.record.LongWait;
 import org.estafette.training.record.PlainText;
@@ -262,12 +263,9 @@ public final class GuestLink implements Tunnel, AutoCloseable {
         if (waited.compareTo(plan.patience()) > 0
             || (lost.isEmpty() && waited.compareTo(Handshake.TIMEOUT) > 0)) {
           throw JoinException.temporary(
-              "no link to "
-                  + dialer.address()
-                  + " within "
-                  + waited.toSeconds()
-                  + " s: "
-                  + e.getMessage());
+              Texts.format(
+                  "no link to %s within %s s: %s",
+                  dialer.address(), waited.toSeconds(), e.getMessage()));
         }
         wait.waiting("link", "the coordinator to answer: " + e.getMessage());
         Duration pause = redials.next(attempt);

@@ -22,6 +22,7 @@ import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.SendOutcome;
+import org.estafette.notice.Texts;
 import org.estafette.training.transport.Frame;
 import org.estafette.training.transport.PacketFrames;
 import org.estafette.training.transport.TensorPort;
@@ -239,11 +240,8 @@ final class RunProxy implements SocketLink.Side {
     TensorPort port = owner.port();
     if (port != null && bytes > port.maxPayloadBytes(header)) {
       throw new ProtocolException(
-          "a frame has "
-              + bytes
-              + " bytes (expected at most "
-              + port.maxPayloadBytes(header)
-              + ")");
+          Texts.format(
+              "a frame has %s bytes (expected at most %s)", bytes, port.maxPayloadBytes(header)));
     }
     return port == null ? null : port.fromGateway();
   }

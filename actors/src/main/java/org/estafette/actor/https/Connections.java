@@ -11,13 +11,13 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,10 +132,7 @@ final class Connections {
     String exceeded = null;
     if (!take(requests, invitation, limits.requests())) {
       exceeded =
-          String.format(
-              Locale.ROOT,
-              "%.0f requests a second for one invitation",
-              limits.requests().perSecond());
+          Texts.format("%.0f requests a second for one invitation", limits.requests().perSecond());
     } else if (admitted.size() >= limits.admitted()) {
       exceeded = limits.admitted() + " connections";
     } else if (download && downloads.size() >= limits.downloads()) {

@@ -16,6 +16,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import okhttp3.Response;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.NetworkSettings;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.invitation.GatewayAddress;
 import org.jspecify.annotations.Nullable;
@@ -78,12 +79,10 @@ final class DialException extends IOException {
         ? direct
         : new DialException(
             direct.kind,
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s (tried through the proxy %s of HTTPS_PROXY or ALL_PROXY; NO_PROXY can exempt"
                     + " the address)",
-                direct.getMessage(),
-                proxy.getHost()));
+                direct.getMessage(), proxy.getHost()));
   }
 
   private static DialException of(Throwable e) {

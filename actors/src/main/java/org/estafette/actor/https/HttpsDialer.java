@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.BlockingQueue;
@@ -23,6 +22,8 @@ import org.estafette.actor.discovery.MulticastDns;
 import org.estafette.actor.https.DialException.Kind;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.NetworkSettings;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.section.GatewaySection;
 import org.estafette.training.files.FileManifest;
 import org.estafette.training.files.FileSource;
@@ -111,17 +112,12 @@ public final class HttpsDialer implements Dialer {
   @Override
   public byte[] call(String name, byte[] request) throws IOException {
     Route route = new Route.Call(name);
-    if (!route.isValid()) {
-      throw new IllegalArgumentException("call " + name + " (expected letters, digits and . _ -)");
-    }
+    Require.argument(route.isValid(), "call %s (expected letters, digits and . _ -)", name);
     if (request.length > PortLimits.REQUEST_BYTES) {
       throw new IOException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the call %s has %d bytes (expected at most %d)",
-              name,
-              request.length,
-              PortLimits.REQUEST_BYTES));
+              name, request.length, PortLimits.REQUEST_BYTES));
     }
     return whole(route, request);
   }

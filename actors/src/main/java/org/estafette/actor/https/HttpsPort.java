@@ -15,13 +15,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.invitation.Invitations;
 import org.jspecify.annotations.Nullable;
@@ -107,22 +107,17 @@ public final class HttpsPort implements AutoCloseable {
   private static RuntimeException bindFailure(String host, int port, Throwable e) {
     if (isInUse(e)) {
       return new PortInUseException(
-          String.format(
-                  Locale.ROOT,
+          Texts.format(
                   "port %d on %s is in use (expected a free one for the gateway); choose another"
                       + " with",
-                  port,
-                  host)
+                  port, host)
               + " --set gateway.port=N");
     }
     return new ConfigException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "the gateway cannot listen on %s, port %d: %s (expected an address of this machine, and"
                 + " a port that this user may open)",
-            host,
-            port,
-            e.getMessage()));
+            host, port, e.getMessage()));
   }
 
   /** Only this older interface sets the defaults, which the streams of Akka's WebSockets use. */

@@ -27,11 +27,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import org.estafette.notice.Texts;
 
 /**
  * What lies between a TCP connection and its request. Akka would put TLS and HTTP together itself,
@@ -41,8 +41,7 @@ final class Layers {
   /** On top of Akka's defaults, so that a run's settings for the management change nothing here. */
   private static final Config SETTINGS =
       ConfigFactory.parseString(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               """
               akka.http.server {
                 server-header = ""
@@ -61,8 +60,7 @@ final class Layers {
                 }
               }
               """,
-              PortLimits.REQUEST_BYTES,
-              Unauthorized.class.getName()));
+              PortLimits.REQUEST_BYTES, Unauthorized.class.getName()));
 
   private static final Attributes SILENT =
       Attributes.createLogLevels(

@@ -2,7 +2,7 @@ package org.estafette.actor.https;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** Collects the parts of a message, and refuses it as soon as it is too long. */
 final class MessageBuffer {
@@ -29,8 +29,7 @@ final class MessageBuffer {
 
   static IOException tooLong() {
     return new IOException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "the other end sent too long a message (expected at most %d bytes)",
             MessageSocket.MAX_BYTES));
   }
@@ -42,11 +41,9 @@ final class MessageBuffer {
   static void checkLength(ByteBuffer message) {
     if (message.remaining() > MessageSocket.MAX_BYTES) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "a message of %d bytes (expected at most %d)",
-              message.remaining(),
-              MessageSocket.MAX_BYTES));
+              message.remaining(), MessageSocket.MAX_BYTES));
     }
   }
 }

@@ -2,9 +2,9 @@ package org.estafette.actor.https;
 
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Reports refused connections in at most one line a minute. Thread-safe. */
@@ -42,8 +42,7 @@ final class Refusals {
       return;
     }
     log.accept(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "the gateway refused %s from %s: %s",
             count == 1 ? "a connection" : count + " connections, the last one",
             lastAddress.getHostAddress(),

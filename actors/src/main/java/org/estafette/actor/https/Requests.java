@@ -18,13 +18,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.estafette.notice.Texts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,8 +133,7 @@ final class Requests {
     } catch (CompletionException e) {
       return text(
           413,
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the request is incomplete or too long (expected at most %d bytes)",
               PortLimits.REQUEST_BYTES));
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunState;
@@ -127,11 +128,8 @@ record ControlEndpoints(ManagedNode.Run run, boolean writes) {
     if (node == null || !node.isObject() || node.isEmpty()) {
       throw new ProblemException(
           400,
-          "the body is not "
-              + expected.replaceFirst(", \\{.*", "")
-              + " (expected "
-              + expected
-              + ")");
+          Texts.format(
+              "the body is not %s (expected %s)", expected.replaceFirst(", \\{.*", ""), expected));
     }
     return node;
   }

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.section.ManagementSection;
 import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.config.setting.ConfigException;
@@ -175,13 +176,8 @@ public final class Management implements AutoCloseable {
       throw bindFailure(e, host, port);
     } catch (TimeoutException e) {
       throw new IllegalStateException(
-          "management could not be bound to "
-              + host
-              + ":"
-              + port
-              + " in "
-              + BIND_TIMEOUT_SECONDS
-              + " s",
+          Texts.format(
+              "management could not be bound to %s:%s in %s s", host, port, BIND_TIMEOUT_SECONDS),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -194,22 +190,17 @@ public final class Management implements AutoCloseable {
       String text = String.valueOf(t.getMessage());
       if (text.contains("Address already in use")) {
         return new PortInUseException(
-            "port "
-                + port
-                + " on "
-                + host
-                + " is in use (expected a free one for management); choose another with"
-                + " --set management.port=N, or \"auto\" for any free port");
+            Texts.format(
+                "port %s on %s is in use (expected a free one for management); choose another with"
+                    + " --set management.port=N, or \"auto\" for any free port",
+                port, host));
       }
       if (text.contains("Cannot assign requested address") || t instanceof BindException) {
         return new ConfigException(
-            "estafette.management.host = "
-                + host
-                + " cannot be bound to port "
-                + port
-                + ": "
-                + text
-                + " (expected an address of this machine)");
+            Texts.format(
+                "estafette.management.host = %s cannot be bound to port %s: %s (expected an address"
+                    + " of this machine)",
+                host, port, text));
       }
     }
     return new IllegalStateException("management could not be bound to " + host + ":" + port, e);

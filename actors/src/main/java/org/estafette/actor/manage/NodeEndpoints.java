@@ -8,6 +8,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.NodeHealth;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
@@ -101,16 +102,9 @@ final class NodeEndpoints {
       return "this node has workers only; ask " + e.url() + ", the management of the run's node";
     }
     int port = URI.create(e.url()).getPort();
-    return "this node has workers only; the run is on "
-        + e.host()
-        + ", whose management is bound to loopback only: ask "
-        + e.url()
-        + " there, or from here after `ssh -L "
-        + port
-        + ":127.0.0.1:"
-        + port
-        + " "
-        + e.host()
-        + "`";
+    return Texts.format(
+        "this node has workers only; the run is on %s, whose management is bound to loopback only:"
+            + " ask %s there, or from here after `ssh -L %s:127.0.0.1:%s %s`",
+        e.host(), e.url(), port, port, e.host());
   }
 }

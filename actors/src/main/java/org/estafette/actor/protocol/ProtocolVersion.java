@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.wire.Protocol;
 
@@ -26,13 +27,9 @@ public record ProtocolVersion(String release, int wire) {
 
   /** The message that refuses node {@code who} for its version, and says which side to upgrade. */
   public String refusal(String who) {
-    return who
-        + " runs "
-        + this
-        + ", and this node "
-        + OWN
-        + "; upgrade Estafette on "
-        + (wire < OWN.wire ? who : "this node");
+    return Texts.format(
+        "%s runs %s, and this node %s; upgrade Estafette on %s",
+        who, this, OWN, wire < OWN.wire ? who : "this node");
   }
 
   @Override

@@ -14,6 +14,7 @@ import org.estafette.algorithm.peer.AssignedRound;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.estafette.training.process.LoopAnswer;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.reward.SampledGroup;
@@ -270,10 +271,8 @@ public sealed interface WorkerMessage {
     }
 
     public static String explain(String key) {
-      return "another node has joined with the same key and taken the place of "
-          + key
-          + "; "
-          + REMEDY;
+      return Texts.format(
+          "another node has joined with the same key and taken the place of %s; %s", key, REMEDY);
     }
   }
 

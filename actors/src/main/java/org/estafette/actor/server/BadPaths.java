@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.notice.Texts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,11 +40,10 @@ final class BadPaths {
                 + path
                 + " get no answer, so their updates go through the coordinator while that lasts;"
                 + " allowing UDP between the two would spare its line"
-            : "large UDP packets vanish on the way "
-                + path
-                + ", as in a tunnel, so updates go there in packets of "
-                + m.packets()
-                + " bytes";
+            : Texts.format(
+                "large UDP packets vanish on the way %s, as in a tunnel, so updates go there in"
+                    + " packets of %s bytes",
+                path, m.packets());
     LOG.info("{}", text);
     Finding finding = new Finding(Set.copyOf(Stream.of(m.from(), m.to()).toList()), m.packets());
     if (named.size() <= MOST_NAMED && named.add(finding)) {

@@ -5,12 +5,12 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.Metric;
 
 /** Advises once that a script's slow workers would contribute more if they divided batches. */
@@ -61,12 +61,9 @@ final class DivideAdvice implements Consumer<Metric> {
       return Optional.empty();
     }
     return Optional.of(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "a step of %s takes %.1f times as long as one of %s, so the run would gain from"
                 + " divide=True in worker.share or attach, if the loss is a mean over the samples",
-            slowest.worker(),
-            times,
-            known.getFirst().worker()));
+            slowest.worker(), times, known.getFirst().worker()));
   }
 }

@@ -15,6 +15,7 @@ import org.estafette.actor.control.NodeNames;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.Newest;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
@@ -228,11 +229,10 @@ final class MemberMonitor {
   static String tooManyForQuick(int nodes) {
     return nodes <= MAX_NODES_FOR_QUICK
         ? ""
-        : "cluster.failure-detection=quick with "
-            + nodes
-            + " nodes (expected at most "
-            + MAX_NODES_FOR_QUICK
-            + "): a short interruption may down them all; restart with \"patient\"";
+        : Texts.format(
+            "cluster.failure-detection=quick with %s nodes (expected at most %s): a short"
+                + " interruption may down them all; restart with \"patient\"",
+            nodes, MAX_NODES_FOR_QUICK);
   }
 
   /** Infers from its node's state why a worker disappeared without deregistering. */

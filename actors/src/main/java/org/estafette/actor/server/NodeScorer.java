@@ -3,7 +3,6 @@ package org.estafette.actor.server;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -23,6 +22,7 @@ import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.VectorDigests;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.run.RunParts;
@@ -301,13 +301,9 @@ final class NodeScorer implements Scorer {
         || accuracy < 0
         || accuracy > 1) {
       throw new Unusable(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "its answer is no score of %d tokens (%d terms, loss %s, accuracy %s)",
-              tokens,
-              terms,
-              answer.loss(),
-              accuracy));
+              tokens, terms, answer.loss(), accuracy));
     }
     long counted = of.stream().mapToLong(Batch::counted).sum();
     return new Measurement(

@@ -1,11 +1,11 @@
 package org.estafette.actor.server;
 
 import java.io.UncheckedIOException;
-import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.control.EventLog;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.checkpoint.VectorDigests;
 import org.estafette.training.fault.CrashInjection;
@@ -33,18 +33,13 @@ final class ResumeVerification {
     if (!now.equals(saved)) {
       throw new UncheckedIOException(
           new CheckpointException(
-              "the server's vectors after restoring are "
-                  + VectorDigests.text(now)
-                  + " (expected those of version "
-                  + from.version()
-                  + ": "
-                  + VectorDigests.text(saved)
-                  + ")"));
+              Texts.format(
+                  "the server's vectors after restoring are %s (expected those of version %s: %s)",
+                  VectorDigests.text(now), from.version(), VectorDigests.text(saved))));
     }
     log.event(
         Metric.RunKind.NOTE,
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "server of epoch %d goes on from version %d, counter %d: %s",
             generation,
             from.version(),

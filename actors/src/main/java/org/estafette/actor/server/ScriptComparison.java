@@ -1,8 +1,8 @@
 package org.estafette.actor.server;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.ScriptData;
 
 /**
@@ -45,8 +45,7 @@ record ScriptComparison(ScriptData own, ScriptData first, boolean queued) {
       return Optional.empty();
     }
     return Optional.of(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "an epoch of its loader has %,d %s, and the run's has %,d, so some samples would be"
                 + " trained twice and others never (expected the same data in every worker, and"
                 + " %s)",

@@ -2,10 +2,10 @@ package org.estafette.actor.server;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.notice.Texts;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.process.ScriptLoop;
@@ -66,8 +66,7 @@ final class ScriptLength {
     if (loops.unlimited() && now.tokens() >= limit && !endKnown && !passedDefault) {
       passedDefault = true;
       note.accept(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the run has passed %,d tokens, and goes on until the script ends; if the script has"
                   + " no end, give --tokens",
               limit));
@@ -119,30 +118,22 @@ final class ScriptLength {
     if (stoppedBy != null) {
       findings.add(
           FindingKind.OTHER_LENGTH.of(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "The script of %s has ended the run with stop(), after %,d steps%s.",
                   monitor.machines().names(List.of(stoppedBy.id())),
                   monitor.now().localSteps(),
-                  left > 0
-                      ? String.format(Locale.ROOT, " and %,d before the end of its loop", left)
-                      : "")));
+                  left > 0 ? Texts.format(" and %,d before the end of its loop", left) : "")));
     } else if (usedUp && loops.kind().isFinite() && left != 0) {
       findings.add(
           FindingKind.OTHER_LENGTH.of(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "The run's %,d tokens have ended the script's loop %s, so a schedule of its own"
                       + " has not ended either. Without --tokens, its epochs are trained whole.",
-                  limit,
-                  left < 0
-                      ? "early"
-                      : String.format(Locale.ROOT, "%,d steps before its end", left))));
+                  limit, left < 0 ? "early" : Texts.format("%,d steps before its end", left))));
     } else if (usedUp && !loops.tokensGiven() && loops.kind() == ScriptLoop.Kind.OWN) {
       findings.add(
           FindingKind.OTHER_LENGTH.of(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "The default of %,d tokens has ended the script's loop. Give --tokens, or loop"
                       + " over worker.share(loader, epochs=N), whose epochs are trained whole.",
                   limit)));
@@ -151,8 +142,7 @@ final class ScriptLength {
     if (lacking > 0 && model.loops().isPresent()) {
       findings.add(
           FindingKind.DATA_LEFT_OUT.of(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "%,d steps of the script's epochs are not in the model: all workers had left"
                       + " the loop before, or the steps were lost with a server.",
                   lacking)));

@@ -3,7 +3,6 @@ package org.estafette.actor.server;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +14,7 @@ import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.ledger.LoopLedger;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.ScriptData;
 import org.estafette.training.monitor.ScriptProgress.Saved;
@@ -196,12 +196,10 @@ final class ScriptLoops {
     if (known && loop.steps() > now.steps()) {
       dataDiffers(
           worker,
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "its loop has %,d steps, and the run trains the %,d of its own (expected the same"
                   + " epochs in every worker)",
-              loop.steps(),
-              now.steps()));
+              loop.steps(), now.steps()));
     }
     return known
         ? now

@@ -47,6 +47,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Pages;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.fault.CrashInjection;
@@ -447,11 +448,9 @@ public final class ServerDriver implements ModelSource {
             .map(w -> PeerId.worker(w.slot()).toString())
             .collect(Collectors.joining(", "));
     return new Reply.Unknown(
-        "no worker is called "
-            + name
-            + " (expected one that has joined: "
-            + (known.isEmpty() ? "there is none yet" : known)
-            + ")");
+        Texts.format(
+            "no worker is called %s (expected one that has joined: %s)",
+            name, known.isEmpty() ? "there is none yet" : known));
   }
 
   @Override

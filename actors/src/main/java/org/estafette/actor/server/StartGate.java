@@ -10,6 +10,7 @@ import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.WorkGaps;
 
 /**
@@ -107,11 +108,10 @@ final class StartGate {
     }
     int present = byNode().size();
     if (present < nodes) {
-      return "more nodes to join: the run has "
-          + present
-          + " of "
-          + nodes
-          + " (workers.await-nodes); `estafette resume` begins without the others";
+      return Texts.format(
+          "more nodes to join: the run has %s of %s (workers.await-nodes); `estafette resume`"
+              + " begins without the others",
+          present, nodes);
     }
     return unready().isEmpty()
         ? ""

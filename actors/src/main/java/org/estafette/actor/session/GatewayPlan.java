@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.GatewaySection;
 import org.estafette.training.config.setting.ConfigException;
@@ -78,10 +79,9 @@ public record GatewayPlan(
   public static List<GatewayAddress> parse(List<String> hosts, int port) {
     if (hosts.size() > Invitation.MAX_ADDRESSES) {
       throw new ConfigException(
-          hosts.size()
-              + " addresses in --host (expected at most "
-              + Invitation.MAX_ADDRESSES
-              + ")");
+          Texts.format(
+              "%s addresses in --host (expected at most %s)",
+              hosts.size(), Invitation.MAX_ADDRESSES));
     }
     return hosts.stream().map(host -> GatewayAddress.parse(host, port)).distinct().toList();
   }
@@ -199,11 +199,9 @@ public record GatewayPlan(
         return -1;
       }
       throw new ConfigException(
-          "the gateway cannot listen on port "
-              + port
-              + " ("
-              + e.getMessage()
-              + "); choose one above 1023 with --port",
+          Texts.format(
+              "the gateway cannot listen on port %s (%s); choose one above 1023 with --port",
+              port, e.getMessage()),
           e);
     }
   }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
@@ -87,10 +88,9 @@ final class HealthyCheckpoint {
       then.keySet().retainAll(changed.keySet());
       notices.accept(
           Notice.caution(
-              "the run goes on with "
-                  + words(changed)
-                  + ", but its checkpoint was trained with "
-                  + words(then)));
+              Texts.format(
+                  "the run goes on with %s, but its checkpoint was trained with %s",
+                  words(changed), words(then))));
     }
   }
 

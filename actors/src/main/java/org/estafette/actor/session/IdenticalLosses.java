@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.Metric;
 
 /**
@@ -40,11 +41,10 @@ final class IdenticalLosses implements Consumer<Metric> {
       warn.accept(
           Notice.of(
               Label.WARNING,
-              other
-                  + " and "
-                  + worker
-                  + " report identical losses, so they seem to train on the same batches (expected"
-                  + " each its own: for batch in worker.share(loader))"));
+              Texts.format(
+                  "%s and %s report identical losses, so they seem to train on the same batches"
+                      + " (expected each its own: for batch in worker.share(loader))",
+                  other, worker)));
     }
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.RunFolder;
 import org.estafette.training.record.summary.FineTuneResult;
@@ -80,12 +81,10 @@ public final class RecommendedModel {
   public Path orRefuse(Consumer<Notice> notices) {
     if (verdict != null && recommends(Recommended.NONE)) {
       throw new ConfigException(
-          "the verdict of "
-              + given
-              + " recommends none of its models (expected \"last\" or \"best\"). "
-              + String.join(" ", verdict.warnings())
-              + " To take its last checkpoint all the same, name "
-              + run.checkpoints());
+          Texts.format(
+              "the verdict of %s recommends none of its models (expected \"last\" or \"best\"). %s"
+                  + " To take its last checkpoint all the same, name %s",
+              given, String.join(" ", verdict.warnings()), run.checkpoints()));
     }
     if (verdict == null && Files.isDirectory(run.best()) && Files.isDirectory(run.checkpoints())) {
       notices.accept(
@@ -103,11 +102,9 @@ public final class RecommendedModel {
     if (recommends(Recommended.BEST)) {
       notices.accept(
           Notice.note(
-              "the verdict recommends "
-                  + run.best()
-                  + ", which is taken; "
-                  + run.checkpoints()
-                  + " stands for the last checkpoint"));
+              Texts.format(
+                  "the verdict recommends %s, which is taken; %s stands for the last checkpoint",
+                  run.best(), run.checkpoints())));
       return run.best();
     }
     if (recommends(Recommended.NONE)) {

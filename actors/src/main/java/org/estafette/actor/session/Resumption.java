@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.control.Origin;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -39,13 +40,11 @@ public record Resumption(
     return of(newest(folder, checkpoints, notices), folder, checkpoints, budget)
         .orElseThrow(() ->
             new ConfigException(
-                "the run in "
-                    + folder.path()
-                    + " has finished its "
-                    + budget.tokens()
-                    + " tokens; train it further with "
-                    + (budget.byEpochs() ? "a larger --epochs N" : "--tokens N")
-                    + " --resume"));
+                Texts.format(
+                    "the run in %s has finished its %s tokens; train it further with %s --resume",
+                    folder.path(),
+                    budget.tokens(),
+                    budget.byEpochs() ? "a larger --epochs N" : "--tokens N")));
   }
 
   /** Reads a checkpoint; empty if the run has nothing left to do. */

@@ -19,6 +19,7 @@ import org.estafette.device.Cancellation;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
 import org.estafette.training.checkpoint.VectorDigests;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.section.ModelSection;
@@ -258,9 +259,10 @@ final class ScoringThread extends Thread {
   private void receive(List<Integer> tokens) {
     // A generated answer that is continued comes back as part of a longer prompt.
     int longestText = ChatSettings.answerContext(parts.config(), parts.config().model().context());
-    if (received.size() + tokens.size() > Math.max(2L * batchTokens, longestText)) {
-      throw new IllegalArgumentException("more tokens than a batch of " + batchTokens + " has");
-    }
+    Require.argument(
+        received.size() + tokens.size() <= Math.max(2L * batchTokens, longestText),
+        "more tokens than a batch of %s has",
+        batchTokens);
     received.addAll(tokens);
   }
 
@@ -274,14 +276,15 @@ final class ScoringThread extends Thread {
   private Batch batch(int[] both, int rows) {
     int tokens = both.length / 2;
     ModelSection keys = parts.config().model();
-    if (rows < 1
-        || rows > keys.stepBatch()
-        || tokens == 0
-        || both.length % (2 * rows) != 0
-        || tokens / rows > batchTokens / keys.stepBatch()) {
-      throw new IllegalArgumentException(
-          both.length + " inputs and targets in " + rows + " rows (expected a batch of the run)");
-    }
+    Require.argument(
+        rows >= 1
+            && rows <= keys.stepBatch()
+            && tokens != 0
+            && both.length % (2 * rows) == 0
+            && tokens / rows <= batchTokens / keys.stepBatch(),
+        "%s inputs and targets in %s rows (expected a batch of the run)",
+        both.length,
+        rows);
     int[] inputs = Arrays.copyOf(both, tokens);
     int[] targets = Arrays.copyOfRange(both, tokens, both.length);
     checkTokens(inputs, 0);

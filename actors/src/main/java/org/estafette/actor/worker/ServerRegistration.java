@@ -9,6 +9,7 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
@@ -141,10 +142,9 @@ public final class ServerRegistration {
       case REGISTER -> register();
       case LOST ->
           throw JoinException.temporary(
-              key
-                  + ": no server could be reached for "
-                  + timeout().toSeconds()
-                  + " s; is the coordinator still running?");
+              Texts.format(
+                  "%s: no server could be reached for %s s; is the coordinator still running?",
+                  key, timeout().toSeconds()));
       default -> {
         return false;
       }

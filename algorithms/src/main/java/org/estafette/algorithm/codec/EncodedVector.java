@@ -13,6 +13,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.estafette.memory.ReadableVector;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -207,9 +208,7 @@ public final class EncodedVector implements Lease {
   @Override
   public synchronized FlatVector vector() {
     if (vector == null) {
-      if (holders.get() <= 0) {
-        throw new IllegalStateException("vector() on a lease that its last holder has closed");
-      }
+      Require.state(holders.get() > 0, "vector() on a lease that its last holder has closed");
       vector = Objects.requireNonNull(leases).get();
       Float32Vector sum = (Float32Vector) vector.vector();
       terms.getFirst().decode(sum);

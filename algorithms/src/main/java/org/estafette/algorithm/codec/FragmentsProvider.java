@@ -3,7 +3,6 @@ package org.estafette.algorithm.codec;
 import com.google.auto.service.AutoService;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.Level;
@@ -18,6 +17,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.PackedVector;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -161,14 +161,10 @@ public final class FragmentsProvider implements PackedProvider {
         || turn >= count
         || !(bits == 1 || bits == 2 || bits == 4 || bits == 8)) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "fragment=%d of %d with %d bits (expected one of at most %d, and 1, 2, 4 or 8"
                   + " bits)",
-              turn,
-              count,
-              bits,
-              PushPart.MOST));
+              turn, count, bits, PushPart.MOST));
     }
     return PackedProvider.view(from, HEADER_BYTES, Blocks.of(layout).fragment(turn, count), bits);
   }

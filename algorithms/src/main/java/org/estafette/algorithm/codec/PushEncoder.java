@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,6 +28,7 @@ import org.estafette.memory.PackedVector;
 import org.estafette.memory.Pages;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -167,14 +167,10 @@ public final class PushEncoder implements PushPreparation {
     long plain = Float.BYTES * request.layout().length();
     if (codec.maxBytes() < 0 || codec.maxBytes() > plain) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "codec %s: maxBytes=%d for %s (expected 0 … %d: a push that does not shrink"
                   + " must be sent unencoded)",
-              provider.methodInfo().name(),
-              codec.maxBytes(),
-              request.layout(),
-              plain));
+              provider.methodInfo().name(), codec.maxBytes(), request.layout(), plain));
     }
   }
 

@@ -9,6 +9,7 @@ import org.estafette.algorithm.data.StreamPosition.Numbering;
 import org.estafette.algorithm.data.StreamPosition.Span;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
+import org.estafette.notice.Require;
 
 /**
  * Numbers the training windows of one source of {@link CorpusBlocks}. Consecutive numbers stay in a
@@ -61,10 +62,10 @@ final class BlockWindows {
             .flatMap(chain -> IntStream.range(chains[chain], chains[chain + 1]))
             .filter(block -> tokens[block] > 1)
             .toArray();
-    if (first.length == 0) {
-      throw new IllegalArgumentException(
-          known.name() + " has no text to train on (expected at least two tokens)");
-    }
+    Require.argument(
+        first.length != 0,
+        "%s has no text to train on (expected at least two tokens)",
+        known.name());
     IntToLongFunction numbers =
         block ->
             numbering == Numbering.COUNTED || block == 0

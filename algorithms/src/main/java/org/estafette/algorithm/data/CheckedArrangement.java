@@ -1,6 +1,6 @@
 package org.estafette.algorithm.data;
 
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** An arrangement that may be a user's, and is named if it chooses a sample that does not exist. */
 record CheckedArrangement(DataOrder order, DataOrder.Arrangement unchecked, long count)
@@ -14,12 +14,9 @@ record CheckedArrangement(DataOrder order, DataOrder.Arrangement unchecked, long
     long sample = unchecked.sample(epoch, position);
     if (sample < 0 || sample >= count) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "data order %s chose sample %d (expected 0 … %d)",
-              order.getClass().getName(),
-              sample,
-              count - 1));
+              order.getClass().getName(), sample, count - 1));
     }
     return sample;
   }

@@ -15,9 +15,9 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
-import java.util.Locale;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
+import org.estafette.notice.Texts;
 
 /**
  * A text as UTF-8, without its byte-order mark. The mark decides the encoding, or else the caller.
@@ -123,8 +123,7 @@ public final class DecodedStream extends InputStream {
   }
 
   private IOException refusal(String fault) {
-    return new CharConversionException(
-        String.format(Locale.ROOT, "line %,d %s: %s", line, fault, remedy));
+    return new CharConversionException(Texts.format("line %,d %s: %s", line, fault, remedy));
   }
 
   /** One encoding is named for many files, and would garble those in UTF-8 without a word. */

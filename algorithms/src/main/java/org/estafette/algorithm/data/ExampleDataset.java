@@ -3,11 +3,12 @@ package org.estafette.algorithm.data;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Whole examples, such as chats, packed into sequences with the marks of {@link Batch.Tokens}. An
@@ -52,10 +53,11 @@ public final class ExampleDataset
     this.length = request.sequenceLength();
     this.sides = examples.paired() ? 2 : 1;
     this.longest = Math.max(longest(examples.training()), longest(examples.validation()));
-    if (longest > length) {
-      throw new IllegalArgumentException(
-          "an example has " + longest + " tokens (expected at most model.context=" + length + ")");
-    }
+    Require.argument(
+        longest <= length,
+        "an example has %s tokens (expected at most model.context=%s)",
+        longest,
+        length);
     int wanted = request.batching().packTokens();
     this.request = request;
     this.limit = wanted == 0 ? length : Math.min(wanted, length);
@@ -110,15 +112,12 @@ public final class ExampleDataset
           "data.partition divides the data by its sources, and examples have none (expected iid,"
               + " or dirichlet for shards of different sizes)");
     }
-    if (count < shards.length) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "training examples=%d (expected at least one for each of %d shards): use more data"
-                  + " or fewer workers, or give the run's length with --epochs",
-              count,
-              shards.length));
-    }
+    Require.argument(
+        count >= shards.length,
+        "training examples=%d (expected at least one for each of %d shards): use more data"
+            + " or fewer workers, or give the run's length with --epochs",
+        count,
+        shards.length);
     long[] hashes = new long[count];
     long key = CounterRandom.key(PARTITION_KEY, request.seed());
     Arrays.setAll(hashes, sample -> CounterRandom.bits(key, sample));
@@ -308,8 +307,7 @@ public final class ExampleDataset
   @Override
   public String toString() {
     boolean problems = examples.training().stream().anyMatch(each -> each.origin() != null);
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%,d training %s of %,d tokens, %,d for validation",
         examples.training().size() / sides,
         examples.paired() ? "pairs" : problems ? "problems" : "examples",

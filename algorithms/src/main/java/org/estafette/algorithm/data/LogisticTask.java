@@ -5,6 +5,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Require;
 
 /**
  * Two classes that are linearly separable up to noise: features a are normal, the label is 1 with
@@ -33,22 +34,19 @@ public record LogisticTask(
     long dataSeed) {
 
   public LogisticTask {
-    if (width < 1 || groups < 1 || rows < groups || validationRows < 1) {
-      throw new IllegalArgumentException(
-          "width="
-              + width
-              + ", groups="
-              + groups
-              + ", rows="
-              + rows
-              + ", validationRows="
-              + validationRows
-              + " (expected >= 1, and at least one row per group)");
-    }
-    if (!(sharpness >= 0) || !(heterogeneity >= 0)) {
-      throw new IllegalArgumentException(
-          "sharpness=" + sharpness + ", heterogeneity=" + heterogeneity + " (expected >= 0)");
-    }
+    Require.argument(
+        width >= 1 && groups >= 1 && rows >= groups && validationRows >= 1,
+        "width=%s, groups=%s, rows=%s, validationRows=%s (expected >= 1, and at least one row per"
+            + " group)",
+        width,
+        groups,
+        rows,
+        validationRows);
+    Require.argument(
+        sharpness >= 0 && heterogeneity >= 0,
+        "sharpness=%s, heterogeneity=%s (expected >= 0)",
+        sharpness,
+        heterogeneity);
   }
 
   /**

@@ -6,6 +6,7 @@ import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Require;
 
 /**
  * Classification of a mixture of mixtures of Gaussians: each class is a mixture of clusters, each
@@ -55,10 +56,8 @@ public record MixtureTask(
     require("clusters", clusters, 1);
     require("rows", rows, classes * clusters);
     require("validationRows", validationRows, 1);
-    if (!(radius >= 0) || !(noise >= 0)) {
-      throw new IllegalArgumentException(
-          "radius=" + radius + ", noise=" + noise + " (expected >= 0)");
-    }
+    Require.argument(
+        radius >= 0 && noise >= 0, "radius=%s, noise=%s (expected >= 0)", radius, noise);
   }
 
   /**
@@ -137,9 +136,7 @@ public record MixtureTask(
   }
 
   private static void require(String name, int value, int min) {
-    if (value < min) {
-      throw new IllegalArgumentException(name + "=" + value + " (expected >= " + min + ")");
-    }
+    Require.argument(value >= min, "%s=%s (expected >= %s)", name, value, min);
   }
 
   @AutoService(DatasetProvider.class)

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.data;
 
 import org.apiguardian.api.API;
+import org.estafette.notice.Require;
 
 /** How training data is assigned to the shards. A source is a JDK module, a folder, a class. */
 @API(status = API.Status.STABLE)
@@ -93,9 +94,8 @@ public interface Partition {
   }
 
   private static void checkAlpha(double alpha) {
-    if (!(alpha > 0) || Double.isInfinite(alpha)) {
-      throw new IllegalArgumentException("alpha=" + alpha + " (expected > 0 and finite)");
-    }
+    Require.argument(
+        alpha > 0 && !Double.isInfinite(alpha), "alpha=%s (expected > 0 and finite)", alpha);
   }
 
   /**

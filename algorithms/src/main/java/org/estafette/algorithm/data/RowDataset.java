@@ -1,7 +1,8 @@
 package org.estafette.algorithm.data;
 
-import java.util.Locale;
 import org.apiguardian.api.API;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Labelled rows of features. A shard is reshuffled for every epoch; with batch size B, step s takes
@@ -48,10 +49,11 @@ public final class RowDataset implements CountedValidation, IndexedDataset {
       throw new IllegalArgumentException(
           "validationRows=" + validationRows + " (expected 1 ... " + validation.rows() + ")");
     }
-    if (validation.width() != training.width()) {
-      throw new IllegalArgumentException(
-          "width of validation=" + validation.width() + " (expected " + training.width() + ")");
-    }
+    Require.argument(
+        validation.width() == training.width(),
+        "width of validation=%s (expected %s)",
+        validation.width(),
+        training.width());
     return new RowDataset(
         training,
         validation,
@@ -123,13 +125,9 @@ public final class RowDataset implements CountedValidation, IndexedDataset {
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%,d rows of %,d values in %d shards, %,d for validation",
-        training.rows(),
-        width(),
-        shards.count(),
-        validationRows);
+        training.rows(), width(), shards.count(), validationRows);
   }
 
   static Batch.Rows checkWidth(Batch batch, int width) {

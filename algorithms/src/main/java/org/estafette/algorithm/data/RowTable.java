@@ -1,6 +1,8 @@
 package org.estafette.algorithm.data;
 
 import org.apiguardian.api.API;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Rows of features, each with a class and a source for non-iid partitions. The arrays are neither
@@ -18,20 +20,17 @@ public record RowTable(int width, float[] features, int[] labels, int[] sources)
    * @throws IllegalArgumentException if the lengths do not fit
    */
   public RowTable {
-    if (width < 1 || features.length != (long) width * labels.length) {
-      throw new IllegalArgumentException(
-          "width="
-              + width
-              + ", features="
-              + features.length
-              + ", labels="
-              + labels.length
-              + " (expected features = width * labels)");
-    }
-    if (sources.length != labels.length) {
-      throw new IllegalArgumentException(
-          "sources=" + sources.length + ", labels=" + labels.length + " (expected equal numbers)");
-    }
+    Require.argument(
+        width >= 1 && features.length == (long) width * labels.length,
+        "width=%s, features=%s, labels=%s (expected features = width * labels)",
+        width,
+        features.length,
+        labels.length);
+    Require.argument(
+        sources.length == labels.length,
+        "sources=%s, labels=%s (expected equal numbers)",
+        sources.length,
+        labels.length);
   }
 
   /** Number of rows. */
@@ -48,13 +47,9 @@ public record RowTable(int width, float[] features, int[] labels, int[] sources)
     long size = (long) rows * width;
     if (size > Integer.MAX_VALUE - 8) {
       throw new IllegalArgumentException(
-          "rows="
-              + rows
-              + ", width="
-              + width
-              + " (expected a product of at most "
-              + (Integer.MAX_VALUE - 8)
-              + ")");
+          Texts.format(
+              "rows=%s, width=%s (expected a product of at most %s)",
+              rows, width, Integer.MAX_VALUE - 8));
     }
     HeapRoom.check(rows, (size + rows) * Float.BYTES);
     int[] labels = new int[rows];

@@ -2,6 +2,8 @@ package org.estafette.algorithm.data;
 
 import java.util.Comparator;
 import java.util.stream.IntStream;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /** Applies a {@link Partition} to weighted items, and makes sure that no shard is too small. */
 final class ShardAssigner {
@@ -34,9 +36,7 @@ final class ShardAssigner {
       int shards,
       long minimum,
       long seed) {
-    if (shards < 1) {
-      throw new IllegalArgumentException("shards=" + shards + " (expected >= 1)");
-    }
+    Require.argument(shards >= 1, "shards=%s (expected >= 1)", shards);
     int[] order =
         IntStream.range(0, weights.length)
             .boxed()
@@ -53,10 +53,8 @@ final class ShardAssigner {
   /** The partition may be a user's. */
   private static void check(Partition partition, int[] shardOf, int items, int shards) {
     String name = "partition " + partition.getClass().getName();
-    if (shardOf.length != items) {
-      throw new IllegalArgumentException(
-          name + " assigned " + shardOf.length + " items (expected " + items + ")");
-    }
+    Require.argument(
+        shardOf.length == items, "%s assigned %s items (expected %s)", name, shardOf.length, items);
     for (int shard : shardOf) {
       if (shard < 0 || shard >= shards) {
         throw new IllegalArgumentException(
@@ -80,15 +78,10 @@ final class ShardAssigner {
         int item = spare(heaviest, loads[heaviest] - minimum);
         if (item < 0 || heaviest == shard) {
           throw new IllegalArgumentException(
-              "shard "
-                  + shard
-                  + " of "
-                  + shards
-                  + " would have "
-                  + loads[shard]
-                  + " tokens (expected at least "
-                  + minimum
-                  + "): use fewer shards or more data");
+              Texts.format(
+                  "shard %s of %s would have %s tokens (expected at least %s): use fewer shards or"
+                      + " more data",
+                  shard, shards, loads[shard], minimum));
         }
         shardOf[item] = shard;
         loads[heaviest] -= weights[item];

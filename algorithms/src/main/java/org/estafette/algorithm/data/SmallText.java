@@ -1,9 +1,9 @@
 package org.estafette.algorithm.data;
 
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.estafette.notice.Require;
 
 /**
  * Recognises texts that have too few pieces to deal out to the shards. Such a text is cut into
@@ -49,17 +49,14 @@ final class SmallText {
 
   private static void require(long total, TextOptions options) {
     long minimum = (options.sequenceLength() + 1L) * options.shards();
-    if (total < minimum) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "training text=%d tokens (expected at least %d, a sequence of %d and its last target"
-                  + " for each of %d shards): use more text, fewer workers or a shorter"
-                  + " model.context",
-              total,
-              minimum,
-              options.sequenceLength(),
-              options.shards()));
-    }
+    Require.argument(
+        total >= minimum,
+        "training text=%d tokens (expected at least %d, a sequence of %d and its last target"
+            + " for each of %d shards): use more text, fewer workers or a shorter"
+            + " model.context",
+        total,
+        minimum,
+        options.sequenceLength(),
+        options.shards());
   }
 }

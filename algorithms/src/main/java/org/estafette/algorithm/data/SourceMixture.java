@@ -5,13 +5,13 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.StreamPosition.Numbering;
 import org.estafette.algorithm.data.StreamPosition.Span;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Texts;
 
 /**
  * Gives each sample of a {@link StreamedText} its window. The sources take turns by their weights,
@@ -165,8 +165,7 @@ public final class SourceMixture {
     StringBuilder all = new StringBuilder(start.encode());
     for (int i = 0; i < windows.length; i++) {
       all.append(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               " %s %d %d %d %d",
               corpus.identity(i),
               length,

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Which windows of its sources a run has trained on. Unlike the numbers of samples, this holds
@@ -56,8 +58,7 @@ public record StreamPosition(long sample, List<Source> sources) {
     }
 
     private String encode() {
-      return String.format(
-          Locale.ROOT,
+      return Texts.format(
           "%s:%s:%d:%s:%d:%s",
           identity,
           Long.toHexString(key),
@@ -128,9 +129,7 @@ public record StreamPosition(long sample, List<Source> sources) {
 
   private static long atLeast(long least, String text) {
     long number = Long.parseLong(text);
-    if (number < least) {
-      throw new IllegalArgumentException(number + " (expected at least " + least + ")");
-    }
+    Require.argument(number >= least, "%s (expected at least %s)", number, least);
     return number;
   }
 }

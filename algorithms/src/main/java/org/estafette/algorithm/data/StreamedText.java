@@ -2,10 +2,10 @@ package org.estafette.algorithm.data;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.notice.Texts;
 
 /**
  * Text that is read block by block while it is trained on. Its one shard interleaves the windows of
@@ -162,8 +162,7 @@ public final class StreamedText implements CountedEpochs, TracedData, Dataset {
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%s%,d training tokens, streamed in blocks, and %,d validation tokens (%s)",
         isCounted() ? "" : "about ",
         shardTokens(0),

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.data;
 
 import java.util.List;
+import org.estafette.notice.Texts;
 
 /**
  * A part of a document: the unit that is assigned to a shard.
@@ -52,11 +53,9 @@ record TextChunk(Document document, int from, int to, boolean last) {
     }
     if (length > Integer.MAX_VALUE - 8) {
       throw new IllegalArgumentException(
-          "a shard would have "
-              + length
-              + " bytes (expected at most "
-              + (Integer.MAX_VALUE - 8)
-              + "): use more shards or less text");
+          Texts.format(
+              "a shard would have %s bytes (expected at most %s): use more shards or less text",
+              length, Integer.MAX_VALUE - 8));
     }
     byte[] joined = new byte[(int) length];
     int end = 0;

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Texts;
 
 /**
  * Text as byte tokens. A shard is one byte array: documents concatenated, each followed by {@link
@@ -128,8 +128,7 @@ public final class TextDataset extends WindowDataset {
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%,d training tokens in %d %s, %,d validation tokens (bytes)",
         Arrays.stream(shards).mapToLong(shard -> shard.length).sum(),
         shards.length,

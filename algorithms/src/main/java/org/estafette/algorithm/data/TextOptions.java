@@ -1,5 +1,7 @@
 package org.estafette.algorithm.data;
 
+import org.estafette.notice.Require;
+
 /**
  * Settings for turning a text into a dataset.
  *
@@ -21,15 +23,11 @@ public record TextOptions(
   public static final double DEFAULT_VALIDATION_FRACTION = 0.1;
 
   public TextOptions {
-    if (sequenceLength < 1) {
-      throw new IllegalArgumentException("sequenceLength=" + sequenceLength + " (expected >= 1)");
-    }
-    if (shards < 1) {
-      throw new IllegalArgumentException("shards=" + shards + " (expected >= 1)");
-    }
-    if (!(validationFraction > 0 && validationFraction < 1)) {
-      throw new IllegalArgumentException(
-          "validationFraction=" + validationFraction + " (expected above 0 and below 1)");
-    }
+    Require.argument(sequenceLength >= 1, "sequenceLength=%s (expected >= 1)", sequenceLength);
+    Require.argument(shards >= 1, "shards=%s (expected >= 1)", shards);
+    Require.argument(
+        validationFraction > 0 && validationFraction < 1,
+        "validationFraction=%s (expected above 0 and below 1)",
+        validationFraction);
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import org.estafette.notice.Require;
 
 /**
  * Tokens outside the heap, for example in mapped files: one or more segments that are read as one
@@ -26,9 +27,8 @@ public final class TokenArray {
    * @throws IllegalArgumentException if a part ends within a token
    */
   public TokenArray(List<MemorySegment> parts, int width) {
-    if (width != 1 && width != 2 && width != 4) {
-      throw new IllegalArgumentException("width=" + width + " (expected 1, 2 or 4)");
-    }
+    Require.argument(
+        width == 1 || width == 2 || width == 4, "width=%s (expected 1, 2 or 4)", width);
     this(parts.stream().map(part -> new Part(part, TokenType.unsigned(width))).toList());
   }
 

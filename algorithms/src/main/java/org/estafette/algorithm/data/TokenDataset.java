@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.notice.Texts;
 
 /**
  * Tokenized text of any size. Shards are lists of pieces of one {@link TokenArray}, so nothing is
@@ -256,8 +256,7 @@ public final class TokenDataset extends WindowDataset implements TracedData {
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%,d training tokens in %d %s, %,d validation tokens%s (%s)",
         Arrays.stream(shards).mapToLong(Shard::length).sum(),
         shards.length,
@@ -265,7 +264,7 @@ public final class TokenDataset extends WindowDataset implements TracedData {
         corpus.validation().length(),
         tokenizer instanceof ByteTokenizer
             ? ""
-            : String.format(Locale.ROOT, ", %.2f bytes per token", bytesPerToken()),
+            : Texts.format(", %.2f bytes per token", bytesPerToken()),
         tokenizer);
   }
 
@@ -305,12 +304,10 @@ public final class TokenDataset extends WindowDataset implements TracedData {
     }
     if (largest >= tokenizer.vocabulary()) {
       throw new IllegalArgumentException(
-          "the data contains token "
-              + largest
-              + " (expected below "
-              + tokenizer.vocabulary()
-              + ", the vocabulary size): set data.tokenizer to the tokenizer that produced the"
-              + " data");
+          Texts.format(
+              "the data contains token %s (expected below %s, the vocabulary size): set"
+                  + " data.tokenizer to the tokenizer that produced the data",
+              largest, tokenizer.vocabulary()));
     }
   }
 }

@@ -3,6 +3,7 @@ package org.estafette.algorithm.data;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import org.estafette.notice.Require;
 
 /**
  * The integer type in which tokens are stored.
@@ -18,9 +19,10 @@ public record TokenType(int width, boolean signed, ByteOrder order) {
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   public TokenType {
-    if (width != 1 && width != 2 && width != 4 && width != 8) {
-      throw new IllegalArgumentException("width=" + width + " (expected 1, 2, 4 or 8)");
-    }
+    Require.argument(
+        width == 1 || width == 2 || width == 4 || width == 8,
+        "width=%s (expected 1, 2, 4 or 8)",
+        width);
   }
 
   public static TokenType unsigned(int width) {

@@ -3,6 +3,8 @@ package org.estafette.algorithm.data;
 import java.util.Optional;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Text whose batches are windows of T + 1 tokens. Training windows start at offsets drawn from
@@ -109,11 +111,10 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
     long windows = validationSamples();
     if (windows == 0) {
       throw new IllegalArgumentException(
-          "validation text="
-              + validationTokens()
-              + " tokens (expected at least "
-              + (length + 1)
-              + " to fill a batch): use more text or a shorter model.context");
+          Texts.format(
+              "validation text=%s tokens (expected at least %s to fill a batch): use more text or a"
+                  + " shorter model.context",
+              validationTokens(), length + 1));
     }
     for (int row = 0; row < tokens.size(); row++) {
       long index = (step * tokens.size() + row) % windows;
@@ -149,12 +150,11 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
 
   /** Refuses a validation text in which there is nothing to predict. */
   static void requireValidation(long tokens) {
-    if (tokens < 2) {
-      throw new IllegalArgumentException(
-          "validation text="
-              + tokens
-              + " tokens (expected at least 2, one to read and one to predict): use more text");
-    }
+    Require.argument(
+        tokens >= 2,
+        "validation text=%s tokens (expected at least 2, one to read and one to predict): use more"
+            + " text",
+        tokens);
   }
 
   private Batch.Tokens check(Batch batch) {

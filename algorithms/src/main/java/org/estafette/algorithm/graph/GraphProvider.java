@@ -4,6 +4,8 @@ import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.estafette.topology.Graph;
 
 /**
@@ -43,18 +45,13 @@ public interface GraphProvider extends MethodProvider {
      * @throws IllegalArgumentException if it has no graph of this size
      */
     public Graph graphOf(GraphProvider provider) {
-      if (nodes < 1) {
-        throw new IllegalArgumentException("n=" + nodes + " (expected at least one node)");
-      }
+      Require.argument(nodes >= 1, "n=%s (expected at least one node)", nodes);
       Graph graph = provider.create(this);
       if (graph.size() != nodes) {
         throw new IllegalArgumentException(
-            provider.methodInfo().name()
-                + " made a graph of "
-                + graph.size()
-                + " nodes (expected "
-                + nodes
-                + ")");
+            Texts.format(
+                "%s made a graph of %s nodes (expected %s)",
+                provider.methodInfo().name(), graph.size(), nodes));
       }
       return graph;
     }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionReader;
 import org.estafette.algorithm.method.Range;
+import org.estafette.notice.Require;
 
 /**
  * Norm clipping: a push whose norm exceeds the limit is scaled down to it. This reduces the push's
@@ -31,13 +32,8 @@ public record Clipping(double median, double norm) {
       new Clipping(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 
   public Clipping {
-    if (!(median > 0)) {
-      throw new IllegalArgumentException(
-          "clipping at " + median + " times the median norm (expected > 0)");
-    }
-    if (!(norm > 0)) {
-      throw new IllegalArgumentException("clipping at norm=" + norm + " (expected > 0)");
-    }
+    Require.argument(median > 0, "clipping at %s times the median norm (expected > 0)", median);
+    Require.argument(norm > 0, "clipping at norm=%s (expected > 0)", norm);
   }
 
   public static Clipping read(OptionReader values) {

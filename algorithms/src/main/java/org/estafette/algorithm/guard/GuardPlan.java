@@ -4,6 +4,7 @@ import java.util.List;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionReader;
 import org.estafette.algorithm.method.Range;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,24 +86,18 @@ public record GuardPlan(
   public static final GuardPlan STANDARD = read(Option::defaultValue);
 
   public GuardPlan {
-    if (!(normFactor > 1)) {
-      throw new IllegalArgumentException("norm factor=" + normFactor + " (expected > 1)");
-    }
-    if (window < 1 || warmup < 1 || warmup > window) {
-      throw new IllegalArgumentException(
-          "norm warm-up=" + warmup + ", window=" + window + " (expected 1 <= warm-up <= window)");
-    }
-    if (within < 1 || within > Long.SIZE || refusals < 0 || refusals > within) {
-      throw new IllegalArgumentException(
-          "quarantine after "
-              + refusals
-              + " of "
-              + within
-              + " pushes (expected 0 <= after <= within, 1 <= within <= 64)");
-    }
-    if (probation < 1) {
-      throw new IllegalArgumentException("probation=" + probation + " pushes (expected >= 1)");
-    }
+    Require.argument(normFactor > 1, "norm factor=%s (expected > 1)", normFactor);
+    Require.argument(
+        window >= 1 && warmup >= 1 && warmup <= window,
+        "norm warm-up=%s, window=%s (expected 1 <= warm-up <= window)",
+        warmup,
+        window);
+    Require.argument(
+        within >= 1 && within <= Long.SIZE && refusals >= 0 && refusals <= within,
+        "quarantine after %s of %s pushes (expected 0 <= after <= within, 1 <= within <= 64)",
+        refusals,
+        within);
+    Require.argument(probation >= 1, "probation=%s pushes (expected >= 1)", probation);
   }
 
   public static GuardPlan read(OptionReader values) {

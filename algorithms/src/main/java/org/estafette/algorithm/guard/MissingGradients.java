@@ -5,6 +5,7 @@ import java.util.Map;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.RoundReport;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,11 +73,10 @@ public final class MissingGradients {
     streak.ownBatches += share;
     streak.smallestShare = Math.min(streak.smallestShare, share);
     return streak.isSignificant()
-        ? "its answers had equal rewards in "
-            + streak.rounds
-            + " rounds in a row (expected some to differ, as in "
-            + streak.otherGradients
-            + " rounds of the others)"
+        ? Texts.format(
+            "its answers had equal rewards in %s rounds in a row (expected some to differ, as in %s"
+                + " rounds of the others)",
+            streak.rounds, streak.otherGradients)
         : null;
   }
 

@@ -4,12 +4,12 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.Supplier;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -258,14 +258,9 @@ public final class NormHistory {
     double bound = isRandomWalk(push) ? limit : Math.max(limit * raised, HARMLESS * x);
     return push.norm() <= bound
         ? null
-        : String.format(
-            Locale.ROOT,
+        : Texts.format(
             "norm=%.4g after %d %s (expected at most %.4g%s)",
-            push.norm(),
-            push.steps(),
-            push.steps() == 1 ? "step" : "steps",
-            bound,
-            basis(push));
+            push.norm(), push.steps(), push.steps() == 1 ? "step" : "steps", bound, basis(push));
   }
 
   private String basis(PushSize push) {
@@ -273,9 +268,8 @@ public final class NormHistory {
       return " while there is no norm history";
     }
     return limitsByRate(push)
-        ? String.format(Locale.ROOT, " at the run's learning rate of %.3g", push.rate())
-        : String.format(
-            Locale.ROOT, "; the median of the last %d pushes is %.4g", window.size(), median(push));
+        ? Texts.format(" at the run's learning rate of %.3g", push.rate())
+        : Texts.format("; the median of the last %d pushes is %.4g", window.size(), median(push));
   }
 
   /** The learning rates are unknown from now on. */

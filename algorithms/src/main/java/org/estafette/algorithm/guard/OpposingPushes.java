@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import org.estafette.memory.ReadableVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,10 +103,9 @@ public final class OpposingPushes {
     }
 
     String evidence() {
-      return opposing
-          + " of its last "
-          + pushes
-          + " pushes pointed against the rest of the run (expected at most half)";
+      return Texts.format(
+          "%s of its last %s pushes pointed against the rest of the run (expected at most half)",
+          opposing, pushes);
     }
   }
 

@@ -3,9 +3,9 @@ package org.estafette.algorithm.guard;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.ReadableVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,8 +166,7 @@ public final class Outliers {
     boolean ended = !worker.marked();
     if (worker.direction.on() || ended && !Double.isNaN(directions.cosine())) {
       seen.add(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "cosine %.2f with the sum of the %d others, whose mean pairwise cosine is %.2f"
                   + " (expected above %.2f)",
               directions.cosine(),
@@ -178,10 +177,8 @@ public final class Outliers {
     if (worker.length.on() || ended && !Double.isNaN(ratio)) {
       seen.add(
           ratio < NOT_SHORT
-              ? String.format(
-                  Locale.ROOT, "%.1e times the usual length (expected above %s)", ratio, SHORT)
-              : String.format(
-                  Locale.ROOT, "%.1f times the usual length (expected below %.0f)", ratio, LONG));
+              ? Texts.format("%.1e times the usual length (expected above %s)", ratio, SHORT)
+              : Texts.format("%.1f times the usual length (expected below %.0f)", ratio, LONG));
     }
     return new Finding(!ended, String.join("; ", seen));
   }

@@ -1,9 +1,9 @@
 package org.estafette.algorithm.loss;
 
 import java.util.Arrays;
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Texts;
 
 /**
  * Unpacks a batch of preferences, one answer at a time: the first chosen one, its rejected one, the
@@ -40,12 +40,9 @@ final class AnswerCursor {
       int rejected = row + 1 < tokens.size() ? examples(tokens, row + 1) : 0;
       if (chosen != rejected) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "sequence %d has %d chosen answers, and the next %d rejected ones (expected pairs)",
-                row,
-                chosen,
-                rejected));
+                row, chosen, rejected));
       }
       all += chosen + rejected;
     }

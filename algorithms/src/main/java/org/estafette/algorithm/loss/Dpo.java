@@ -12,6 +12,7 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,11 +55,10 @@ public final class Dpo extends LossModel {
       int context,
       boolean trained) {
     super(model);
-    if (!model.readsExamples() || !model.acceptsSmallerBatches()) {
-      throw new IllegalArgumentException(
-          "the model cannot read one answer at a time (expected a built-in language model, or one"
-              + " that readsExamples and acceptsSmallerBatches)");
-    }
+    Require.argument(
+        model.readsExamples() && model.acceptsSmallerBatches(),
+        "the model cannot read one answer at a time (expected a built-in language model, or one"
+            + " that readsExamples and acceptsSmallerBatches)");
     this.device = device;
     this.beta = beta;
     this.reference = reference;

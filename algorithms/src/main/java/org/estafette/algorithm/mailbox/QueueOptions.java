@@ -4,6 +4,7 @@ import java.util.Map;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
+import org.estafette.notice.Require;
 
 /**
  * What a mailbox policy can know about the run.
@@ -22,12 +23,8 @@ public record QueueOptions(int capacity, int period, Map<String, String> values)
    * @throws IllegalArgumentException if capacity or period is below 1
    */
   public QueueOptions {
-    if (capacity < 1) {
-      throw new IllegalArgumentException("capacity=" + capacity + " (expected >= 1)");
-    }
-    if (period < 1) {
-      throw new IllegalArgumentException("period=" + period + " (expected >= 1)");
-    }
+    Require.argument(capacity >= 1, "capacity=%s (expected >= 1)", capacity);
+    Require.argument(period >= 1, "period=%s (expected >= 1)", period);
     values = Map.copyOf(values);
   }
 

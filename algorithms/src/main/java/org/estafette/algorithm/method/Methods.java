@@ -5,12 +5,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.estafette.notice.Texts;
 import org.estafette.topology.NameSuggestion;
 
 /**
@@ -48,8 +48,7 @@ public final class Methods<P extends MethodProvider> {
       P other = methods.byName.put(provider.methodInfo().name(), provider);
       if (other != null) {
         throw new IllegalStateException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s and %s both have the name \"%s\" (expected one %s of each name on the class"
                     + " path)",
                 other.getClass().getName(),
@@ -83,12 +82,9 @@ public final class Methods<P extends MethodProvider> {
     return find(name)
         .orElseThrow(() ->
             new IllegalArgumentException(
-                name
-                    + " (expected one of "
-                    + String.join(", ", names())
-                    + "; did you mean "
-                    + NameSuggestion.nearest(name, names())
-                    + "?)"));
+                Texts.format(
+                    "%s (expected one of %s; did you mean %s?)",
+                    name, String.join(", ", names()), NameSuggestion.nearest(name, names()))));
   }
 
   /**

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apiguardian.api.API;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,11 +216,9 @@ public final class Option<T> {
         name,
         defaultValue,
         literal(defaultValue),
-        "a list of "
-            + (size > 0 ? "at least " + size + " " : "")
-            + "whole numbers, each "
-            + in
-            + ", for example [512, 256]",
+        Texts.format(
+            "a list of %swhole numbers, each %s, for example [512, 256]",
+            size > 0 ? "at least " + size + " " : "", in),
         "",
         meaning,
         given -> {

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
+import org.estafette.notice.Texts;
 
 /**
  * A decoder's passes over answers to prompts, with a weight for each token.
@@ -73,12 +73,9 @@ public final class AnswerPasses {
     // The last token is predicted, but not read.
     if (prompt.length + tokens.length - 1 > model.context()) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "a prompt of %d tokens with an answer of %d (expected at most %d together)",
-              prompt.length,
-              tokens.length,
-              model.context() + 1));
+              prompt.length, tokens.length, model.context() + 1));
     }
     return new Text(
         answer, prompt, IntStream.concat(Arrays.stream(prompt), Arrays.stream(tokens)).toArray());

@@ -1,10 +1,10 @@
 package org.estafette.algorithm.model;
 
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -285,13 +285,9 @@ public abstract class Decoder implements LanguageModel, Generator.Batching {
     }
     if (tokens.size() > limits.batch() || !isPaddingBeyondLimit(tokens)) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "batch of %d sequences of %d tokens (expected at most %d of %d)",
-              tokens.size(),
-              tokens.length(),
-              limits.batch(),
-              limits.length()));
+              tokens.size(), tokens.length(), limits.batch(), limits.length()));
     }
     return tokens;
   }

@@ -1,10 +1,10 @@
 package org.estafette.algorithm.model;
 
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.device.Cancellation;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -367,12 +367,8 @@ public abstract class DecoderPasses {
     for (int i = from; i < from + count; i++) {
       if (tokens[i] < 0 || tokens[i] >= vocabulary) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
-                "token %d at position %d (expected 0 … %d)",
-                tokens[i],
-                i,
-                vocabulary - 1));
+            Texts.format(
+                "token %d at position %d (expected 0 … %d)", tokens[i], i, vocabulary - 1));
       }
     }
     device.upload(tokens, from, count, to);

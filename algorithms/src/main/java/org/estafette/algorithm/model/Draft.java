@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.algorithm.model.Sampler.Draw;
+import org.estafette.notice.Require;
 
 /** A {@link Completion} while it is being written. */
 final class Draft {
@@ -16,14 +17,11 @@ final class Draft {
   private boolean ended;
 
   Draft(Draw draw, Set<Integer> stops, Consumer<Draft> onToken) {
-    if (draw.prompt().length == 0 || draw.most() < 1) {
-      throw new IllegalArgumentException(
-          "a prompt of "
-              + draw.prompt().length
-              + " tokens with room for "
-              + draw.most()
-              + " more (expected at least 1 of each)");
-    }
+    Require.argument(
+        draw.prompt().length != 0 && draw.most() >= 1,
+        "a prompt of %s tokens with room for %s more (expected at least 1 of each)",
+        draw.prompt().length,
+        draw.most());
     this.draw = draw;
     this.stops = stops;
     this.onToken = onToken;

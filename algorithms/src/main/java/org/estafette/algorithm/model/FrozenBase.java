@@ -11,6 +11,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,10 +95,8 @@ public final class FrozenBase implements AutoCloseable {
   }
 
   private synchronized FrozenMatrix freeze(Stack stack) {
-    if (closed) {
-      throw new IllegalStateException(
-          "the frozen weights are closed (expected their models to be closed first)");
-    }
+    Require.state(
+        !closed, "the frozen weights are closed (expected their models to be closed first)");
     FrozenMatrix matrix = stack.matrix;
     if (matrix == null) {
       List<StoredMatrix> parts = stack.names.stream().map(weights::get).toList();

@@ -1,7 +1,6 @@
 package org.estafette.algorithm.model;
 
 import com.google.auto.service.AutoService;
-import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
@@ -9,6 +8,7 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.Range;
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 
 /**
  * GPT-2 (Radford et al., 2019): pre-layer-norm blocks of causal attention and a GELU network,
@@ -47,11 +47,9 @@ public final class Gpt extends Decoder {
   private static TextLimits checked(TextLimits limits, GptConfig config) {
     if (limits.length() > config.context()) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "sequences of %d tokens (expected at most %d, the model's context length)",
-              limits.length(),
-              config.context()));
+              limits.length(), config.context()));
     }
     return limits;
   }

@@ -2,11 +2,11 @@ package org.estafette.algorithm.model;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
 
 /**
  * Sizes of a GPT-2-like language model.
@@ -26,23 +26,18 @@ public record GptConfig(
   public static final int BYTES = 256;
 
   public GptConfig {
-    if (vocabulary < 1 || context < 1 || layers < 1 || heads < 1 || width < 1 || inner < 1) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "vocabulary=%d, context=%d, layers=%d, heads=%d, width=%d, inner=%d (expected all >="
-                  + " 1)",
-              vocabulary,
-              context,
-              layers,
-              heads,
-              width,
-              inner));
-    }
-    if (width % heads != 0) {
-      throw new IllegalArgumentException(
-          String.format(Locale.ROOT, "width=%d (expected a multiple of heads=%d)", width, heads));
-    }
+    Require.argument(
+        vocabulary >= 1 && context >= 1 && layers >= 1 && heads >= 1 && width >= 1 && inner >= 1,
+        "vocabulary=%d, context=%d, layers=%d, heads=%d, width=%d, inner=%d (expected all >="
+            + " 1)",
+        vocabulary,
+        context,
+        layers,
+        heads,
+        width,
+        inner);
+    Require.argument(
+        width % heads == 0, "width=%d (expected a multiple of heads=%d)", width, heads);
   }
 
   /** With the usual inner width, 4·width. */

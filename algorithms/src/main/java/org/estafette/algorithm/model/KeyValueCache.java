@@ -1,11 +1,11 @@
 package org.estafette.algorithm.model;
 
 import java.util.List;
-import java.util.Locale;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
+import org.estafette.notice.Texts;
 
 /**
  * The keys and values of a text's tokens in each layer, so that only each new token has to pass
@@ -117,8 +117,7 @@ public final class KeyValueCache implements AutoCloseable {
   void checkRoom(int count) {
     if (count < 1 || count > capacity - tokens || (count > 1 && tokens > 0) || isOutgrown()) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "count=%d with %d of %d tokens cached (expected %s)",
               count,
               tokens,

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.model;
 
+import org.estafette.notice.Require;
+
 /**
  * The blocks of a decoder from {@code first} up to, but not including, {@code end}. A range that
  * begins at 0 also has the embeddings, and one that ends with the last block also has the output
@@ -7,10 +9,8 @@ package org.estafette.algorithm.model;
  */
 public record LayerRange(int first, int end) {
   public LayerRange {
-    if (first < 0 || end <= first) {
-      throw new IllegalArgumentException(
-          "layers from " + first + " to " + end + " (expected 0 <= first < end)");
-    }
+    Require.argument(
+        first >= 0 && end > first, "layers from %s to %s (expected 0 <= first < end)", first, end);
   }
 
   public int size() {

@@ -1,13 +1,13 @@
 package org.estafette.algorithm.model;
 
 import com.google.auto.service.AutoService;
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
 
 /**
  * Binary logistic regression with an L2 penalty, without an intercept (add a constant feature for
@@ -33,15 +33,12 @@ public final class Logistic implements Classifier, InputGradients {
    * @throws IllegalArgumentException if one of them is too small
    */
   public Logistic(Device device, int features, double ridge, int batch) {
-    if (features < 1 || !(ridge >= 0) || batch < 1) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "features=%d, ridge=%s, batch=%d (expected >= 1, >= 0, >= 1)",
-              features,
-              ridge,
-              batch));
-    }
+    Require.argument(
+        features >= 1 && ridge >= 0 && batch >= 1,
+        "features=%d, ridge=%s, batch=%d (expected >= 1, >= 0, >= 1)",
+        features,
+        ridge,
+        batch);
     this.device = device;
     this.features = features;
     this.batch = batch;

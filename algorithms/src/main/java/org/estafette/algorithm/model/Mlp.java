@@ -15,6 +15,7 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +42,7 @@ public final class Mlp implements Model, Classifier, InputGradients {
    * @throws IllegalArgumentException if the batch is below 1
    */
   public Mlp(Device device, MlpConfig config, int batch) {
-    if (batch < 1) {
-      throw new IllegalArgumentException("batch=" + batch + " (expected >= 1)");
-    }
+    Require.argument(batch >= 1, "batch=%s (expected >= 1)", batch);
     this.device = device;
     this.config = config;
     this.layout = config.layout();

@@ -1,10 +1,10 @@
 package org.estafette.algorithm.model;
 
-import java.util.Locale;
 import java.util.function.Function;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,24 +61,17 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
       String state =
           closed ? "is closed" : own == null ? "already has memory" : "has allocated its own";
       throw new IllegalStateException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s: memory was given to a model that %s (expected once, before its first loss;"
                   + " create one model per trainer)",
-              purpose,
-              state));
+              purpose, state));
     }
     if (memory.length() < elements || memory.address() % ALIGNMENT != 0) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s: memory of %d elements at address 0x%x (expected at least elements()=%d"
                   + " at a multiple of %d)",
-              purpose,
-              memory.length(),
-              memory.address(),
-              elements,
-              ALIGNMENT));
+              purpose, memory.length(), memory.address(), elements, ALIGNMENT));
     }
     buffers = slicer.apply(memory);
   }

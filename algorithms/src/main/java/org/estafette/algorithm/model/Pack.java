@@ -1,9 +1,9 @@
 package org.estafette.algorithm.model;
 
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,8 +141,7 @@ final class Pack {
       }
       if (target < 0 && target != Batch.Tokens.IGNORED) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT, "target %d at position %d (expected a token or a mark)", target, i));
+            Texts.format("target %d at position %d (expected a token or a mark)", target, i));
       }
     }
     return end;

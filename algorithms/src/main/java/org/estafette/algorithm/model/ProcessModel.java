@@ -7,6 +7,7 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
 
 /**
  * The layout of a model that the user's own processes train. Only they can initialize and evaluate
@@ -66,11 +67,10 @@ public final class ProcessModel implements Model {
     @Override
     public Model create(Request request) {
       String tensors = request.get(TENSORS);
-      if (tensors.isEmpty()) {
-        throw new IllegalArgumentException(
-            "process.tensors is empty (expected a training command: estafette train --"
-                + " python3 train.py)");
-      }
+      Require.argument(
+          !tensors.isEmpty(),
+          "process.tensors is empty (expected a training command: estafette train --"
+              + " python3 train.py)");
       return new ProcessModel(LayoutText.parse(tensors));
     }
   }

@@ -1,12 +1,13 @@
 package org.estafette.algorithm.model;
 
 import java.util.List;
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * A sum of quadratics with matrices passed in. A row of a batch names its term i by its label; its
@@ -28,9 +29,7 @@ public final class Quadratic implements Model {
    * @throws IllegalArgumentException if there are none, or of several dimensions
    */
   public Quadratic(Device device, List<QuadraticTerm> terms) {
-    if (terms.isEmpty()) {
-      throw new IllegalArgumentException("terms=[] (expected at least one)");
-    }
+    Require.argument(!terms.isEmpty(), "terms=[] (expected at least one)");
     this.device = device;
     this.dimension = terms.get(0).dimension();
     this.layout = Layout.of("x", dimension);
@@ -41,12 +40,7 @@ public final class Quadratic implements Model {
       QuadraticTerm term = terms.get(i);
       if (term.dimension() != dimension) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
-                "term %d: dimension=%d (expected %d)",
-                i,
-                term.dimension(),
-                dimension));
+            Texts.format("term %d: dimension=%d (expected %d)", i, term.dimension(), dimension));
       }
       int height = term.b().length;
       plan.add("a" + i, height, dimension).add("b" + i, height);

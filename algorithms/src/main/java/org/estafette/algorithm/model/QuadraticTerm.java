@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model;
 
-import java.util.Locale;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * One term ½‖A·x − b‖² of a quadratic.
@@ -10,19 +11,15 @@ import java.util.Locale;
  */
 public record QuadraticTerm(float[][] a, float[] b) {
   public QuadraticTerm {
-    if (a.length == 0 || a.length != b.length) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "rows of A=%d, length of b=%d (expected equal and >= 1)",
-              a.length,
-              b.length));
-    }
+    Require.argument(
+        a.length != 0 && a.length == b.length,
+        "rows of A=%d, length of b=%d (expected equal and >= 1)",
+        a.length,
+        b.length);
     for (float[] row : a) {
       if (row.length != a[0].length || row.length == 0) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT, "row of %d columns (expected %d, >= 1)", row.length, a[0].length));
+            Texts.format("row of %d columns (expected %d, >= 1)", row.length, a[0].length));
       }
     }
   }

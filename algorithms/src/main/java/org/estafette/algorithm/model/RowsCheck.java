@@ -1,7 +1,7 @@
 package org.estafette.algorithm.model;
 
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.notice.Texts;
 
 /** Validates batches of rows, because device memory has no bounds checks. */
 public final class RowsCheck {
@@ -14,21 +14,16 @@ public final class RowsCheck {
     }
     if (rows.size() < 1 || rows.size() > maxRows || rows.width() != width) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "batch of %d rows of %d features (expected 1 … %d rows of %d)",
-              rows.size(),
-              rows.width(),
-              maxRows,
-              width));
+              rows.size(), rows.width(), maxRows, width));
     }
 
     for (int i = 0; i < rows.size(); i++) {
       int label = rows.labels()[i];
       if (label < 0 || label >= classes) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT, "label %d of row %d (expected 0 … %d)", label, i, classes - 1));
+            Texts.format("label %d of row %d (expected 0 … %d)", label, i, classes - 1));
       }
     }
     return rows;

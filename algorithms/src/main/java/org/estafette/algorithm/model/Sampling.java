@@ -1,5 +1,7 @@
 package org.estafette.algorithm.model;
 
+import org.estafette.notice.Require;
+
 /**
  * How the next token is chosen.
  *
@@ -9,10 +11,11 @@ package org.estafette.algorithm.model;
  */
 public record Sampling(double temperature, int topK, long seed) {
   public Sampling {
-    if (!(temperature >= 0) || topK < 0) {
-      throw new IllegalArgumentException(
-          "temperature=" + temperature + ", topK=" + topK + " (expected both >= 0)");
-    }
+    Require.argument(
+        temperature >= 0 && topK >= 0,
+        "temperature=%s, topK=%s (expected both >= 0)",
+        temperature,
+        topK);
   }
 
   public static Sampling greedy() {

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.function.IntConsumer;
 import org.estafette.algorithm.model.Sampler.Draw;
 import org.estafette.kernel.SplitMix64;
+import org.estafette.notice.Require;
 
 /** Writes a text of any length as a series of draws, each of which fits the model's context. */
 public final class SlidingWindow implements TextGenerator {
@@ -38,9 +39,7 @@ public final class SlidingWindow implements TextGenerator {
   @Override
   public int[] generate(
       int[] prompt, int maxTokens, Sampling sampling, Set<Integer> stops, IntConsumer out) {
-    if (prompt.length == 0) {
-      throw new IllegalArgumentException("prompt is empty (expected at least one token)");
-    }
+    Require.argument(prompt.length != 0, "prompt is empty (expected at least one token)");
     int[] tokens = new int[prompt.length + maxTokens];
     IntBuffer text = IntBuffer.wrap(tokens).put(prompt);
     int seen = Math.min(prompt.length, context);

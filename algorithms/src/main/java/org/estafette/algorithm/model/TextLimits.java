@@ -1,6 +1,6 @@
 package org.estafette.algorithm.model;
 
-import java.util.Locale;
+import org.estafette.notice.Require;
 
 /**
  * The largest input that a language model must handle.
@@ -14,15 +14,12 @@ import java.util.Locale;
  */
 public record TextLimits(int batch, int atOnce, int length, boolean recompute, boolean gradients) {
   public TextLimits {
-    if (batch < 1 || atOnce < 1 || length < 1) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "batch=%d, atOnce=%d, length=%d (expected all >= 1)",
-              batch,
-              atOnce,
-              length));
-    }
+    Require.argument(
+        batch >= 1 && atOnce >= 1 && length >= 1,
+        "batch=%d, atOnce=%d, length=%d (expected all >= 1)",
+        batch,
+        atOnce,
+        length);
   }
 
   public TextLimits(int batch, int atOnce, int length, boolean recompute) {

@@ -9,6 +9,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.kernel.AdamStep;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 
 /** AdamW on pseudo-gradients: one step per push. */
 public final class AdamOuter implements OuterOptimizer {
@@ -29,9 +30,7 @@ public final class AdamOuter implements OuterOptimizer {
       double weightDecay,
       long length,
       Precision precision) {
-    if (!(rate > 0)) {
-      throw new IllegalArgumentException("outer rate=" + rate + " (expected > 0)");
-    }
+    Require.argument(rate > 0, "outer rate=%s (expected > 0)", rate);
     this.rate = rate;
     this.beta1 = beta1;
     this.beta2 = beta2;

@@ -10,6 +10,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.kernel.LinearStep;
+import org.estafette.notice.Texts;
 
 /**
  * Delayed Nesterov (Liu et al., arXiv 2401.09135, Algorithm 3): each update g = w·Δ moves the model
@@ -35,11 +36,8 @@ public record DelayedNesterov(double rate, double decay, int period, double spre
     Rules.check(rate, decay, period);
     if (!(spread >= 0 && spread <= 1.0 / period + 1e-12)) {
       throw new IllegalArgumentException(
-          "delayed-Nesterov spread c="
-              + spread
-              + " (expected 0 <= c <= 1/N = "
-              + 1.0 / period
-              + ")");
+          Texts.format(
+              "delayed-Nesterov spread c=%s (expected 0 <= c <= 1/N = %s)", spread, 1.0 / period));
     }
   }
 

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.pace;
 
+import org.estafette.notice.Require;
+
 /**
  * The grace period (arXiv 2401.09135, Algorithm 2): the first arrival opens a window; pushes that
  * arrive within it are applied in order, and their senders all continue from the same parameters.
@@ -47,17 +49,12 @@ public record GraceWindow(
   }
 
   public GraceWindow {
-    if (!(seconds >= 0)) {
-      throw new IllegalArgumentException("grace seconds=" + seconds + " (expected >= 0)");
-    }
-    if (quorum < 0 || together < 0 || together > 0 && quorum == 0) {
-      throw new IllegalArgumentException(
-          "grace quorum="
-              + quorum
-              + ", together="
-              + together
-              + " (expected >= 0; groups need a quorum)");
-    }
+    Require.argument(seconds >= 0, "grace seconds=%s (expected >= 0)", seconds);
+    Require.argument(
+        quorum >= 0 && together >= 0 && (together <= 0 || quorum != 0),
+        "grace quorum=%s, together=%s (expected >= 0; groups need a quorum)",
+        quorum,
+        together);
   }
 
   /** Whether answers are ever delayed. */

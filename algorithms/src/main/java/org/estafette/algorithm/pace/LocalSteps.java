@@ -10,6 +10,7 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.train.LearningRate;
+import org.estafette.notice.Require;
 
 /** How many local steps the next round of a worker has. */
 @API(status = API.Status.STABLE)
@@ -169,10 +170,8 @@ public interface LocalSteps {
 
     public Dynamic {
       check(fastest);
-      if (least < 1 || least > fastest) {
-        throw new IllegalArgumentException(
-            "least=" + least + " (expected 1 <= least <= H=" + fastest + ")");
-      }
+      Require.argument(
+          least >= 1 && least <= fastest, "least=%s (expected 1 <= least <= H=%s)", least, fastest);
     }
 
     @Override
@@ -350,9 +349,7 @@ public interface LocalSteps {
   record GlobalBatch(int updates, int batches) implements LocalSteps {
     public GlobalBatch {
       check(updates);
-      if (batches < 1) {
-        throw new IllegalArgumentException("batches=" + batches + " (expected >= 1)");
-      }
+      Require.argument(batches >= 1, "batches=%s (expected >= 1)", batches);
     }
 
     @Override
@@ -404,8 +401,6 @@ public interface LocalSteps {
   }
 
   private static void check(int fastest) {
-    if (fastest < 1) {
-      throw new IllegalArgumentException("local steps H=" + fastest + " (expected >= 1)");
-    }
+    Require.argument(fastest >= 1, "local steps H=%s (expected >= 1)", fastest);
   }
 }

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Require;
 
 /**
  * The one-peer exponential graph: in each exchange a worker sends half its mass to the peer 2^k
@@ -18,9 +19,7 @@ final class ExponentialGraphView extends CachingGraphView<PeerId[]> {
    * @param perRound exchanges per round
    */
   ExponentialGraphView(int perRound) {
-    if (perRound < 1) {
-      throw new IllegalArgumentException("perRound=" + perRound + " (expected >= 1)");
-    }
+    Require.argument(perRound >= 1, "perRound=%s (expected >= 1)", perRound);
     this.perRound = perRound;
   }
 

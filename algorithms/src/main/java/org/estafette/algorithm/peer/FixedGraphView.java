@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Function;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Require;
 import org.estafette.topology.DirectedEdge;
 import org.estafette.topology.DirectedGraph;
 import org.estafette.topology.Edge;
@@ -44,9 +45,7 @@ final class FixedGraphView extends CachingGraphView<FixedGraphView.LiveGraph> {
   public Neighbourhood around(PeerId self, SortedSet<PeerId> live, long round, int exchange) {
     LiveGraph graph = graph(live);
     int i = Arrays.binarySearch(graph.slots, self.slot());
-    if (i < 0) {
-      throw new IllegalArgumentException(self + " is not live (expected one of " + live + ")");
-    }
+    Require.argument(i >= 0, "%s is not live (expected one of %s)", self, live);
     List<PeerId> to = new ArrayList<>();
     List<Double> toWeights = new ArrayList<>();
     for (int j : graph.arcs.targets(i)) {

@@ -17,6 +17,7 @@ import org.estafette.algorithm.peer.IncomingEdge.Waiting;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -249,13 +250,9 @@ final class MailboxContext implements PeerMailbox.Peers {
   public void pass(List<PeerId> to, int part, ToDoubleFunction<FlatVector> message) {
     if (!outbox.reaches(to, part)) {
       throw misuse(
-          "passes part "
-              + part
-              + " to "
-              + to
-              + " (expected a call in passOn, for some of "
-              + neighbours().to()
-              + ")");
+          Texts.format(
+              "passes part %s to %s (expected a call in passOn, for some of %s)",
+              part, to, neighbours().to()));
     }
     outbox.pass(to, part, message);
   }

@@ -9,6 +9,7 @@ import org.estafette.algorithm.Update;
 import org.estafette.algorithm.peer.PeerContext.Phase;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,12 +152,9 @@ final class MessageValidator {
   private static Outcome.Refused duplicate(Header h) {
     return new Outcome.Refused(
         Refusal.DUPLICATE,
-        "round="
-            + h.version()
-            + " of epoch "
-            + h.generation()
-            + " was already received from "
-            + h.sender());
+        Texts.format(
+            "round=%s of epoch %s was already received from %s",
+            h.version(), h.generation(), h.sender()));
   }
 
   private Outcome.Refused late(Header h) {

@@ -1,9 +1,9 @@
 package org.estafette.algorithm.peer;
 
 import java.util.List;
-import java.util.Locale;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Require;
 
 /**
  * A worker's neighbours and weights for one exchange. In an undirected graph, {@code to} and {@code
@@ -55,19 +55,14 @@ public record Neighbourhood(
     fromWeights = List.copyOf(fromWeights);
     toWeights = List.copyOf(toWeights);
     partners = partners.stream().map(List::copyOf).toList();
-    if (fromWeights.size() != from.size() || toWeights.size() != to.size()) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "weights from=%d of %d, to=%d of %d (expected one for each neighbour)",
-              fromWeights.size(),
-              from.size(),
-              toWeights.size(),
-              to.size()));
-    }
-    if (from.contains(self) || to.contains(self)) {
-      throw new IllegalArgumentException(self + " is its own neighbour");
-    }
+    Require.argument(
+        fromWeights.size() == from.size() && toWeights.size() == to.size(),
+        "weights from=%d of %d, to=%d of %d (expected one for each neighbour)",
+        fromWeights.size(),
+        from.size(),
+        toWeights.size(),
+        to.size());
+    Require.argument(!from.contains(self) && !to.contains(self), "%s is its own neighbour", self);
   }
 
   /** Whether that part is exchanged with that neighbour. */

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.peer;
 
+import org.estafette.notice.Require;
+
 /**
  * Settings shared by all workers of a run without a server, except graph and method.
  *
@@ -34,18 +36,13 @@ public record PeerPlan(
   }
 
   public PeerPlan {
-    if (steps < 1) {
-      throw new IllegalArgumentException("steps=" + steps + " (expected >= 1)");
-    }
-    if (rounds < 0) {
-      throw new IllegalArgumentException("rounds=" + rounds + " (expected >= 0)");
-    }
-    if (!(timeout > 0)) {
-      throw new IllegalArgumentException("timeout=" + timeout + " s (expected > 0)");
-    }
-    if (!(askAgain > 0 && askAgain < Double.POSITIVE_INFINITY)) {
-      throw new IllegalArgumentException("askAgain=" + askAgain + " s (expected > 0, finite)");
-    }
+    Require.argument(steps >= 1, "steps=%s (expected >= 1)", steps);
+    Require.argument(rounds >= 0, "rounds=%s (expected >= 0)", rounds);
+    Require.argument(timeout > 0, "timeout=%s s (expected > 0)", timeout);
+    Require.argument(
+        askAgain > 0 && askAgain < Double.POSITIVE_INFINITY,
+        "askAgain=%s s (expected > 0, finite)",
+        askAgain);
   }
 
   /** Synchronous rounds over links that lose no messages. */

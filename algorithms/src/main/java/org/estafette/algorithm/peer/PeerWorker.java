@@ -1,7 +1,6 @@
 package org.estafette.algorithm.peer;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.estafette.algorithm.Decision;
@@ -23,6 +22,7 @@ import org.estafette.algorithm.View;
 import org.estafette.algorithm.peer.PeerContext.Phase;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 
 /**
  * Runs a {@link PeerMailbox}: local steps, membership, and matching messages to rounds. The mailbox
@@ -285,8 +285,7 @@ public final class PeerWorker implements Peer {
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "PeerWorker[%s, %s, epoch=%d, round=%d, tick=%d, exchange=%d, awaits %s]",
         context.self,
         context.phase,

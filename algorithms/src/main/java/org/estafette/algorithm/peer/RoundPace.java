@@ -1,6 +1,6 @@
 package org.estafette.algorithm.peer;
 
-import java.util.Locale;
+import org.estafette.notice.Require;
 
 /**
  * What a worker without a server does in a round, so that workers of unequal speed finish together.
@@ -17,14 +17,11 @@ public record RoundPace(int steps, double length, double stride, double share) {
   }
 
   public RoundPace {
-    if (steps < 1 || !(length > 0) || !(stride > 0)) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "steps=%d, length=%s, stride=%s (expected steps >= 1, the others > 0)",
-              steps,
-              length,
-              stride));
-    }
+    Require.argument(
+        steps >= 1 && length > 0 && stride > 0,
+        "steps=%d, length=%s, stride=%s (expected steps >= 1, the others > 0)",
+        steps,
+        length,
+        stride);
   }
 }

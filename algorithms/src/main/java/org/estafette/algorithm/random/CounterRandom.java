@@ -2,6 +2,7 @@ package org.estafette.algorithm.random;
 
 import org.apiguardian.api.API;
 import org.estafette.kernel.SplitMix64;
+import org.estafette.notice.Require;
 
 /**
  * Counter-based random numbers: every method is a pure function of its arguments and allocates
@@ -58,9 +59,7 @@ public final class CounterRandom {
    * @throws IllegalArgumentException if {@code bound} is below 1
    */
   public static long below(long key, long counter, long bound) {
-    if (bound < 1) {
-      throw new IllegalArgumentException("bound=" + bound + " (expected >= 1)");
-    }
+    Require.argument(bound >= 1, "bound=%s (expected >= 1)", bound);
     return Math.unsignedMultiplyHigh(bits(key, counter), bound);
   }
 

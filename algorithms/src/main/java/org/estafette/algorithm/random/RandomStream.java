@@ -1,6 +1,7 @@
 package org.estafette.algorithm.random;
 
 import java.util.random.RandomGenerator;
+import org.estafette.notice.Require;
 
 /**
  * The numbers of one key in order, for draws whose count is not known beforehand, such as rejection
@@ -41,9 +42,8 @@ public final class RandomStream implements RandomGenerator {
    * @throws IllegalArgumentException if {@code alpha} is not above 0 and finite
    */
   public void nextDirichlet(double alpha, double[] into) {
-    if (!(alpha > 0) || Double.isInfinite(alpha)) {
-      throw new IllegalArgumentException("alpha=" + alpha + " (expected > 0 and finite)");
-    }
+    Require.argument(
+        alpha > 0 && !Double.isInfinite(alpha), "alpha=%s (expected > 0 and finite)", alpha);
     // In log space, because gamma variates of small shape all underflow to 0.
     double largest = Double.NEGATIVE_INFINITY;
     for (int i = 0; i < into.length; i++) {

@@ -6,6 +6,7 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.train.LearningRate;
+import org.estafette.notice.Require;
 
 /**
  * Linear warm-up, then cosine to a floor (arXiv 2401.09135, eq. 3). Progress is clipped to [0, 1],
@@ -20,14 +21,16 @@ import org.estafette.algorithm.train.LearningRate;
 public record WarmupCosine(double total, double warmup, double peak, double floor)
     implements LearningRate {
   public WarmupCosine {
-    if (!(warmup >= 0 && total > warmup)) {
-      throw new IllegalArgumentException(
-          "schedule warmup=" + warmup + ", total=" + total + " (expected 0 <= warmup < total)");
-    }
-    if (!(peak >= floor && floor >= 0)) {
-      throw new IllegalArgumentException(
-          "schedule peak=" + peak + ", floor=" + floor + " (expected 0 <= floor <= peak)");
-    }
+    Require.argument(
+        warmup >= 0 && total > warmup,
+        "schedule warmup=%s, total=%s (expected 0 <= warmup < total)",
+        warmup,
+        total);
+    Require.argument(
+        peak >= floor && floor >= 0,
+        "schedule peak=%s, floor=%s (expected 0 <= floor <= peak)",
+        peak,
+        floor);
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.estafette.algorithm.search;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import org.estafette.notice.Require;
 
 /**
  * The distribution from which a search draws one setting. Both ends are included.
@@ -11,9 +12,9 @@ import java.math.RoundingMode;
  */
 public record Prior(double low, double high, boolean logarithmic, boolean whole) {
   public Prior {
-    if (!(low < high) || !Double.isFinite(high - low)) {
-      throw new IllegalArgumentException("expected a finite lower end below a finite upper one");
-    }
+    Require.argument(
+        low < high && Double.isFinite(high - low),
+        "expected a finite lower end below a finite upper one");
     if (logarithmic && low <= 0) {
       throw new IllegalArgumentException("expected ends above 0 for a logarithmic range");
     }

@@ -2,6 +2,7 @@ package org.estafette.algorithm.search;
 
 import java.util.Arrays;
 import java.util.function.IntToDoubleFunction;
+import org.estafette.notice.Require;
 
 /**
  * What a random search with a smaller budget would have found (Sivaprasad et al. 2020, arXiv
@@ -33,9 +34,7 @@ public final class Tunability {
   /** E_k, for 1 ≤ k ≤ n. E₁ is the mean and E_n the least error. */
   public double expectedBest(int k) {
     int n = sorted.length;
-    if (k < 1 || k > n) {
-      throw new IllegalArgumentException("k=" + k + " (expected 1 … " + n + ")");
-    }
+    Require.argument(k >= 1 && k <= n, "k=%s (expected 1 … %s)", k, n);
     // The chance that e_i is the best follows from that of e_(i−1); the binomials would overflow.
     double chance = (double) k / n;
     double sum = chance * sorted[0];

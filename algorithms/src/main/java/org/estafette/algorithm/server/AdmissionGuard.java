@@ -26,6 +26,7 @@ import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.ReadableVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -225,20 +226,16 @@ final class AdmissionGuard {
     if (!(push.report().steps() >= 1) || !(push.report().seconds() >= 0)) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
-          "report steps="
-              + push.report().steps()
-              + ", seconds="
-              + push.report().seconds()
-              + " (expected steps >= 1, seconds >= 0)");
+          Texts.format(
+              "report steps=%s, seconds=%s (expected steps >= 1, seconds >= 0)",
+              push.report().steps(), push.report().seconds()));
     }
     if (worker.training() && push.report().steps() > worker.assignedSteps()) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
-          "report steps="
-              + push.report().steps()
-              + " (expected at most the "
-              + worker.assignedSteps()
-              + " that were assigned)");
+          Texts.format(
+              "report steps=%s (expected at most the %s that were assigned)",
+              push.report().steps(), worker.assignedSteps()));
     }
     // The count may weigh the push, so a worker must not be able to inflate it.
     long perToken = honest.termsPerToken();
@@ -292,11 +289,9 @@ final class AdmissionGuard {
     }
     return good.refused(
         Refusal.QUARANTINED,
-        "good pushes="
-            + (worker.standing.good() + 1)
-            + " (released after "
-            + plan.probation()
-            + " in a row)");
+        Texts.format(
+            "good pushes=%s (released after %s in a row)",
+            worker.standing.good() + 1, plan.probation()));
   }
 
   /** Checks the values in one pass: if the sum of squares is finite, so is every element. */

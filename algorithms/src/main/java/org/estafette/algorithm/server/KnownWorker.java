@@ -15,6 +15,7 @@ import org.estafette.algorithm.server.Activity.Unanswered;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.server.Activity.Waiting;
 import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,9 +152,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
 
   /** A forbidden transition would lose steps of the budget, or count them twice. */
   private void require(boolean allowed, String transition) {
-    if (!allowed) {
-      throw new IllegalStateException(id + " cannot " + transition + " in the state " + activity);
-    }
+    Require.state(allowed, "%s cannot %s in the state %s", id, transition, activity);
   }
 
   /** Gives all later rounds higher numbers than this. */

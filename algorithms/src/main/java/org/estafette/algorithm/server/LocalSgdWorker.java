@@ -18,6 +18,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,9 +81,7 @@ public final class LocalSgdWorker implements ServerWorker {
    * @param secondsPerStep expected time for a local step; NaN if unknown
    */
   public LocalSgdWorker(long run, double timeout, double secondsPerStep) {
-    if (!(timeout > 0)) {
-      throw new IllegalArgumentException("timeout=" + timeout + " s (expected > 0)");
-    }
+    Require.argument(timeout > 0, "timeout=%s s (expected > 0)", timeout);
     this.run = run;
     this.timeout = timeout;
     this.secondsPerStep = secondsPerStep;

@@ -6,6 +6,7 @@ import java.util.SequencedMap;
 import java.util.regex.Pattern;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.ReadableVector;
+import org.estafette.notice.Require;
 
 /** The vectors that a mailbox has asked for, which are saved among those of its server. */
 final class MailboxVectors {
@@ -19,12 +20,11 @@ final class MailboxVectors {
   }
 
   FlatVector get(String name, ReadableVector shape) {
-    if (!NAME.matcher(name).matches()) {
-      throw new IllegalArgumentException(
-          "a mailbox's vector is named \""
-              + name
-              + "\" (expected lower-case letters, digits and hyphens): rename it");
-    }
+    Require.argument(
+        NAME.matcher(name).matches(),
+        "a mailbox's vector is named \"%s\" (expected lower-case letters, digits and hyphens):"
+            + " rename it",
+        name);
     return bySavedName.computeIfAbsent(PREFIX + name, _ -> shape.precision().zeros(shape.length()));
   }
 

@@ -38,6 +38,8 @@ import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,10 +104,9 @@ public final class ParameterServer implements Server {
   /** An asynchronous server for any shared model, which it owns from now on. */
   public ParameterServer(ServerPlan plan, SharedModel model) {
     this(plan, Mailbox.ON_ARRIVAL, Policies.asynchronous(plan), Averaging.UNIFORM, _ -> model);
-    if (plan.compensation() != 0) {
-      throw new IllegalArgumentException(
-          "delay compensation (expected none: it needs one vector of all parameters)");
-    }
+    Require.argument(
+        plan.compensation() == 0,
+        "delay compensation (expected none: it needs one vector of all parameters)");
   }
 
   /** A server that runs {@link SynchronousRound}s on these parameters, and owns them. */
@@ -460,11 +461,9 @@ public final class ParameterServer implements Server {
   public void budget(long localSteps) {
     if (localSteps <= coordinator.position()) {
       throw new IllegalArgumentException(
-          "budget="
-              + localSteps
-              + " local steps (expected more than the "
-              + coordinator.position()
-              + " done)");
+          Texts.format(
+              "budget=%s local steps (expected more than the %s done)",
+              localSteps, coordinator.position()));
     }
     coordinator.resize(localSteps);
     // Workers that join from now on have a schedule of another length.

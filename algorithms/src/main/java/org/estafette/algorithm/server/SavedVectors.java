@@ -6,6 +6,8 @@ import java.util.SequencedMap;
 import java.util.Set;
 import org.estafette.algorithm.server.parameters.ParameterSnapshots;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /** Checks that a saved state fits the server that is to continue from it. */
 final class SavedVectors {
@@ -13,14 +15,11 @@ final class SavedVectors {
 
   static void check(ServerState saved, SequencedMap<String, FlatVector> present) {
     present.keySet().removeIf(ParameterSnapshots::isKept);
-    if (saved.schema() != ServerState.SCHEMA) {
-      throw new IllegalArgumentException(
-          "saved state has schema="
-              + saved.schema()
-              + " (expected "
-              + ServerState.SCHEMA
-              + "): it was written by another version of Estafette");
-    }
+    Require.argument(
+        saved.schema() == ServerState.SCHEMA,
+        "saved state has schema=%s (expected %s): it was written by another version of Estafette",
+        saved.schema(),
+        ServerState.SCHEMA);
     Set<String> names = new LinkedHashSet<>(saved.vectors().keySet());
     names.removeIf(name ->
         ParameterSnapshots.isKept(name)
@@ -28,24 +27,19 @@ final class SavedVectors {
             || MailboxVectors.owns(name));
     if (!names.equals(present.keySet())) {
       throw new IllegalArgumentException(
-          "saved state contains "
-              + names
-              + " (expected "
-              + present.keySet()
-              + "): resume with the outer optimizer that the run began with");
+          Texts.format(
+              "saved state contains %s (expected %s): resume with the outer optimizer that the run"
+                  + " began with",
+              names, present.keySet()));
     }
     present.forEach((name, here) -> {
       long length = Objects.requireNonNull(saved.vectors().get(name)).length();
-      if (length != here.length()) {
-        throw new IllegalArgumentException(
-            "saved "
-                + name
-                + " has length="
-                + length
-                + " (expected "
-                + here.length()
-                + "): resume with the model that the run began with");
-      }
+      Require.argument(
+          length == here.length(),
+          "saved %s has length=%s (expected %s): resume with the model that the run began with",
+          name,
+          length,
+          here.length());
     });
   }
 }

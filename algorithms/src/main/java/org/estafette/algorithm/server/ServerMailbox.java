@@ -19,6 +19,7 @@ import org.estafette.algorithm.mailbox.Mailbox;
 import org.estafette.algorithm.mailbox.Mailbox.Arrival;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -350,11 +351,10 @@ final class ServerMailbox {
       needValues();
       if (updates.isEmpty() || !result.isFinite()) {
         throw misuse(
-            "applies a result of "
-                + updates.size()
-                + " updates with the norm "
-                + Math.sqrt(result.squaredNorm())
-                + " (expected at least one update, and finite values)");
+            Texts.format(
+                "applies a result of %s updates with the norm %s (expected at least one update, and"
+                    + " finite values)",
+                updates.size(), Math.sqrt(result.squaredNorm())));
       }
       if (server.plan.compensation() != 0
           || waiting.values().stream()

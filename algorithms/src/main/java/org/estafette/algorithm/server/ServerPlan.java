@@ -9,6 +9,7 @@ import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.StepScale;
+import org.estafette.notice.Require;
 
 /**
  * Settings of a server.
@@ -172,18 +173,10 @@ public record ServerPlan(
 
   public ServerPlan {
     shardSizes = shardSizes.clone();
-    if (shardSizes.length == 0) {
-      throw new IllegalArgumentException("shards=0 (expected at least one shard of data)");
-    }
-    if (!(weight > 0 || Double.isNaN(weight))) {
-      throw new IllegalArgumentException("push weight=" + weight + " (expected > 0)");
-    }
-    if (!(overlapAbove >= 0)) {
-      throw new IllegalArgumentException(
-          "overlap above " + overlapAbove + " of a round (expected >= 0)");
-    }
-    if (budget < 1) {
-      throw new IllegalArgumentException("budget=" + budget + " local steps (expected >= 1)");
-    }
+    Require.argument(shardSizes.length != 0, "shards=0 (expected at least one shard of data)");
+    Require.argument(weight > 0 || Double.isNaN(weight), "push weight=%s (expected > 0)", weight);
+    Require.argument(
+        overlapAbove >= 0, "overlap above %s of a round (expected >= 0)", overlapAbove);
+    Require.argument(budget >= 1, "budget=%s local steps (expected >= 1)", budget);
   }
 }

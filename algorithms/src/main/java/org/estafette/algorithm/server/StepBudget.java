@@ -16,6 +16,7 @@ import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -270,14 +271,11 @@ abstract sealed class StepBudget permits OwnSteps, SharedSteps {
 
   final void restore(ServerState saved) {
     long[] progress = saved.shardProgress();
-    if (progress.length != shardProgress.length) {
-      throw new IllegalArgumentException(
-          "saved shards="
-              + progress.length
-              + " (expected "
-              + shardProgress.length
-              + ", the dataset's shard count)");
-    }
+    Require.argument(
+        progress.length == shardProgress.length,
+        "saved shards=%s (expected %s, the dataset's shard count)",
+        progress.length,
+        shardProgress.length);
     Set<Integer> training =
         saved.workers().stream()
             .filter(w -> w.busySteps() > 0)

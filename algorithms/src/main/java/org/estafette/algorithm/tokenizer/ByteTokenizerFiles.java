@@ -1,9 +1,9 @@
 package org.estafette.algorithm.tokenizer;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import org.estafette.notice.Texts;
 
 /**
  * {@link ByteTokenizer} in Hugging Face's format: a byte-level BPE without merges. Checkpoints are
@@ -57,7 +57,7 @@ final class ByteTokenizerFiles {
     StringJoiner entries = new StringJoiner(", ");
     for (int b = 0; b < ByteTokenizer.VOCABULARY; b++) {
       int letter = b == ByteTokenizer.END ? b : ByteLevel.letter(b);
-      entries.add(String.format(Locale.ROOT, "\"\\u%04x\": %d", letter, b));
+      entries.add(Texts.format("\"\\u%04x\": %d", letter, b));
     }
     return entries.toString();
   }

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.estafette.algorithm.method.Methods;
+import org.estafette.notice.Texts;
 
 /** Creates a tokenizer from its files. */
 public final class Tokenizers {
@@ -31,10 +32,8 @@ public final class Tokenizers {
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "no tokenizer in "
-                    + new TreeSet<>(names)
-                    + " (expected files of one of "
-                    + String.join(", ", formats.names())
-                    + ")"));
+                Texts.format(
+                    "no tokenizer in %s (expected files of one of %s)",
+                    new TreeSet<>(names), String.join(", ", formats.names()))));
   }
 }

@@ -15,6 +15,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Require;
 
 /**
  * AdamW (Loshchilov and Hutter, 2019) with decoupled weight decay.
@@ -32,9 +33,7 @@ public record AdamW(
     InnerOptimizers.belowOne("beta1", beta1);
     InnerOptimizers.belowOne("beta2", beta2);
     InnerOptimizers.atLeastZero("weightDecay", weightDecay);
-    if (!(epsilon > 0)) {
-      throw new IllegalArgumentException("epsilon=" + epsilon + " (expected > 0)");
-    }
+    Require.argument(epsilon > 0, "epsilon=%s (expected > 0)", epsilon);
   }
 
   /** β = (0.9, 0.999), ε = 1e-8, and weight decay on matrices only. */

@@ -4,7 +4,6 @@ import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -26,6 +25,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -612,12 +612,9 @@ public final class DeviceTrainer implements LocalTrainer {
   public void restore(TrainerState state) {
     if (state.moments().size() != moments.length) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "state with %d moments (expected %d for %s)",
-              state.moments().size(),
-              moments.length,
-              options.optimizer()));
+              state.moments().size(), moments.length, options.optimizer()));
     }
     for (FlatVector moment : state.moments()) {
       checkLength("moment", moment);

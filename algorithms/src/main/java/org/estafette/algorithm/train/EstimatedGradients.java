@@ -8,6 +8,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,12 +20,10 @@ import org.jspecify.annotations.Nullable;
 public record EstimatedGradients(InnerOptimizer optimizer, PortableOptimizer source)
     implements InnerOptimizer {
   public EstimatedGradients {
-    if (optimizer.choosesGradients()) {
-      throw new IllegalArgumentException(
-          optimizer
-              + " with estimated gradients (expected an optimizer that uses one gradient per"
-              + " step)");
-    }
+    Require.argument(
+        !optimizer.choosesGradients(),
+        "%s with estimated gradients (expected an optimizer that uses one gradient per step)",
+        optimizer);
   }
 
   @Override

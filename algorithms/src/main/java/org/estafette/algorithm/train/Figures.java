@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,11 +54,9 @@ public final class Figures {
     }
     if (others >= MOST) {
       throw new IllegalArgumentException(
-          "the figure \""
-              + name
-              + "\" is one too many (expected at most "
-              + MOST
-              + " names): report fewer");
+          Texts.format(
+              "the figure \"%s\" is one too many (expected at most %s names): report fewer",
+              name, MOST));
     }
   }
 }

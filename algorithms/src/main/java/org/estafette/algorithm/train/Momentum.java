@@ -12,6 +12,7 @@ import org.estafette.kernel.LinearStep;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
 
 /**
  * Momentum as in PyTorch: d = g + weightDecay·x; m ← momentum·m + intake·d; x ← x −
@@ -32,10 +33,10 @@ public record Momentum(
     InnerOptimizers.atLeastZero("weightDecay", weightDecay);
     InnerOptimizers.aboveZero("intake", intake);
     InnerOptimizers.aboveZero("gain", gain);
-    if (nesterov && intake != 1) {
-      throw new IllegalArgumentException(
-          "intake=" + intake + " with nesterov (expected 1: Nesterov's form is not dampened)");
-    }
+    Require.argument(
+        !nesterov || intake == 1,
+        "intake=%s with nesterov (expected 1: Nesterov's form is not dampened)",
+        intake);
   }
 
   /** As in PyTorch: not dampened, gain 1. */

@@ -1,7 +1,8 @@
 package org.estafette.algorithm.train;
 
 import java.util.List;
-import java.util.Locale;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Newton–Schulz iterations, which move all singular values of a matrix G close to 1:
@@ -36,8 +37,7 @@ public record NewtonSchulz(List<Quintic> iterations, double epsilon) {
   public static NewtonSchulz standard(int iterations) {
     if (iterations < 1 || iterations > MAX_ITERATIONS) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT, "iterations=%d (expected 1 … %d)", iterations, MAX_ITERATIONS));
+          Texts.format("iterations=%d (expected 1 … %d)", iterations, MAX_ITERATIONS));
     }
     return new NewtonSchulz(
         COEFFICIENTS.subList(MAX_ITERATIONS - iterations, MAX_ITERATIONS), 1e-8);
@@ -46,9 +46,7 @@ public record NewtonSchulz(List<Quintic> iterations, double epsilon) {
   public NewtonSchulz {
     iterations = List.copyOf(iterations);
     InnerOptimizers.aboveZero("epsilon", epsilon);
-    if (iterations.isEmpty()) {
-      throw new IllegalArgumentException("iterations=[] (expected at least one)");
-    }
+    Require.argument(!iterations.isEmpty(), "iterations=[] (expected at least one)");
   }
 
   /** The result for a row-major matrix in float64, for exact traces. Allocates. */

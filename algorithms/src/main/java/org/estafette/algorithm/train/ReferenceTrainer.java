@@ -3,13 +3,13 @@ package org.estafette.algorithm.train;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleUnaryOperator;
 import org.estafette.device.PendingCopy;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Texts;
 
 /**
  * Takes local steps in float64 on a given function, with any inner optimizer: for small tasks with
@@ -186,11 +186,9 @@ public final class ReferenceTrainer implements LocalTrainer {
   public void restore(TrainerState state) {
     if (state.moments().size() != moments.size()) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "state with %d moments (expected %d for this optimizer)",
-              state.moments().size(),
-              moments.size()));
+              state.moments().size(), moments.size()));
     }
     for (int i = 0; i < moments.size(); i++) {
       moments.get(i).copyFrom(state.moments().get(i));

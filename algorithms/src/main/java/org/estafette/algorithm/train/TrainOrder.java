@@ -1,5 +1,7 @@
 package org.estafette.algorithm.train;
 
+import org.estafette.notice.Require;
+
 /**
  * The work of one round.
  *
@@ -49,11 +51,7 @@ public record TrainOrder(
   public TrainOrder {
     share = share > 0 && share < 1 ? share : 1; // Any other value stands for whole batches.
 
-    if (steps < 1) {
-      throw new IllegalArgumentException("steps=" + steps + " (expected >= 1)");
-    }
-    if (phase < 0) {
-      throw new IllegalArgumentException("phase=" + phase + " (expected >= 0)");
-    }
+    Require.argument(steps >= 1, "steps=%s (expected >= 1)", steps);
+    Require.argument(phase >= 0, "phase=%s (expected >= 0)", phase);
   }
 }

@@ -1,7 +1,6 @@
 package org.estafette.algorithm.train;
 
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Objects;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelMemory;
@@ -11,6 +10,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Pages;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,19 +78,12 @@ final class TrainerMemory implements AutoCloseable {
   private static String purpose(Model model, long vectors) {
     ModelMemory requested = model.memory();
     String own =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "a trainer with parameters, gradient and moments of %s (%,d elements)",
-            model.layout(),
-            vectors);
+            model.layout(), vectors);
     return requested.elements() == 0
         ? own
-        : String.format(
-            Locale.ROOT,
-            "%s and %s (%,d elements)",
-            own,
-            requested.purpose(),
-            requested.elements());
+        : Texts.format("%s and %s (%,d elements)", own, requested.purpose(), requested.elements());
   }
 
   /** Whether the device can read and write vectors of the host in place. */

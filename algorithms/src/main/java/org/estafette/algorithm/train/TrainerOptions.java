@@ -1,5 +1,6 @@
 package org.estafette.algorithm.train;
 
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +21,8 @@ public record TrainerOptions(
     int steps,
     @Nullable PushPreparation preparation) {
   public TrainerOptions {
-    if (steps < 0) {
-      throw new IllegalArgumentException("steps=" + steps + " (expected >= 0)");
-    }
-    if (!(clipNorm >= 0)) {
-      throw new IllegalArgumentException("clipNorm=" + clipNorm + " (expected >= 0; 0 is off)");
-    }
+    Require.argument(steps >= 0, "steps=%s (expected >= 0)", steps);
+    Require.argument(clipNorm >= 0, "clipNorm=%s (expected >= 0; 0 is off)", clipNorm);
   }
 
   /** With a step for each batch, and without a preparation of pseudo-gradients. */

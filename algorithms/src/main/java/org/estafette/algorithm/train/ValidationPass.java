@@ -10,6 +10,8 @@ import org.estafette.algorithm.data.StoredRows;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.DeviceVector;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * One pass over validation data that counts no sample twice: the full batches, then the samples
@@ -69,13 +71,10 @@ public final class ValidationPass {
       add(model.score(tail, parameters), tail);
     } else if (tail != null && samples == 0 && !model.acceptsSmallerBatches()) {
       throw new IllegalArgumentException(
-          "validation text="
-              + (tail.tokens() + 1)
-              + " tokens (expected at least "
-              + (tokensPerSample() + 1)
-              + ", because "
-              + model.getClass().getName()
-              + " reads only full sequences): use more text or a shorter model.context");
+          Texts.format(
+              "validation text=%s tokens (expected at least %s, because %s reads only full"
+                  + " sequences): use more text or a shorter model.context",
+              tail.tokens() + 1, tokensPerSample() + 1, model.getClass().getName()));
     }
     return result(samples * tokensPerSample() + (tail == null ? 0 : tail.tokens()) - padding);
   }
@@ -133,11 +132,10 @@ public final class ValidationPass {
   }
 
   private Measurement result(long available) {
-    if (terms == 0 && batches > 0) {
-      throw new IllegalArgumentException(
-          "no token of the validation data counts in the loss (expected at least one example with"
-              + " an answer)");
-    }
+    Require.argument(
+        terms != 0 || batches <= 0,
+        "no token of the validation data counts in the loss (expected at least one example with"
+            + " an answer)");
     double weight = (double) terms / batch.tokens();
     Score score = new Score(loss / weight, accuracy / weight);
     return new Measurement(score, batches, tokens, available, counted, terms);

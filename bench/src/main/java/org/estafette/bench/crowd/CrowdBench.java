@@ -13,6 +13,7 @@ import java.util.Map;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 import org.estafette.kernel.ComputeThreads;
+import org.estafette.notice.Require;
 import org.estafette.platform.Platform;
 
 /**
@@ -91,10 +92,8 @@ public final class CrowdBench {
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     byte[] output = process.getInputStream().readAllBytes();
-    if (process.waitFor() != 0) {
-      throw new IllegalStateException(
-          "the row for " + workers + " workers with " + codec + " has failed");
-    }
+    Require.state(
+        process.waitFor() == 0, "the row for %s workers with %s has failed", workers, codec);
     return new ObjectMapper().readValue(output, Row.class);
   }
 

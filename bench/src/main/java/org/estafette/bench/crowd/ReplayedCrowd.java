@@ -52,6 +52,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
+import org.estafette.notice.Require;
 
 /**
  * A server with the default rules, and equal workers that send it the same few pushes again and
@@ -159,10 +160,11 @@ final class ReplayedCrowd implements AutoCloseable {
 
   /** Every worker pushes, and gets its answer. */
   void round() {
-    if (answers.size() != workers) {
-      throw new IllegalStateException(
-          answers.size() + " answers with a round (expected " + workers + ")");
-    }
+    Require.state(
+        answers.size() == workers,
+        "%s answers with a round (expected %s)",
+        answers.size(),
+        workers);
     Map<PeerId, Answer> due = new TreeMap<>(answers);
     answers.clear();
     sequence++;

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
+import org.estafette.notice.Require;
 
 /** The figures of all rows. Each row is written to the file as soon as it is measured. */
 public final class Results {
@@ -50,14 +51,13 @@ public final class Results {
     report.put("rows", rows);
     if (keep && Files.exists(file)) {
       JsonNode old = Workspace.JSON.readTree(file.toFile());
-      if (!old.path("settings").equals(now.get("settings"))
-          || !old.path("machine").equals(now.get("machine"))) {
-        throw new IllegalArgumentException(
-            file
-                + " has rows of another machine or other settings (expected "
-                + settings
-                + "): measure all rows, or name another file with --out");
-      }
+      Require.argument(
+          old.path("settings").equals(now.get("settings"))
+              && old.path("machine").equals(now.get("machine")),
+          "%s has rows of another machine or other settings (expected %s): measure all rows, or"
+              + " name another file with --out",
+          file,
+          settings);
       rows.setAll((ObjectNode) old.get("rows"));
     }
   }

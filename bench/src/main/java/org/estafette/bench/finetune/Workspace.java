@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.estafette.notice.Require;
 
 /** What the rows share: the options, the commands, and a folder for data, runs and logs. */
 public final class Workspace {
@@ -51,10 +52,10 @@ public final class Workspace {
     this.chats = positive(options, "--chats");
     this.repeats = options.containsKey("--repeats") ? positive(options, "--repeats") : 1;
     this.python = Objects.requireNonNull(options.get("--python"));
-    if (!Files.isRegularFile(data.resolve("train.jsonl"))) {
-      throw new IllegalArgumentException(
-          "--data " + data + " (expected a folder with train.jsonl and validation.jsonl)");
-    }
+    Require.argument(
+        Files.isRegularFile(data.resolve("train.jsonl")),
+        "--data %s (expected a folder with train.jsonl and validation.jsonl)",
+        data);
     this.inputs = Files.createTempDirectory("finetune");
     this.folder = inputs;
     System.out.println("runs and logs: " + folder);
@@ -62,9 +63,8 @@ public final class Workspace {
 
   public static int positive(Map<String, String> options, String name) {
     String value = Objects.requireNonNull(options.get(name));
-    if (!value.matches("[1-9]\\d{0,8}")) {
-      throw new IllegalArgumentException(name + " " + value + " (expected a number above 0)");
-    }
+    Require.argument(
+        value.matches("[1-9]\\d{0,8}"), "%s %s (expected a number above 0)", name, value);
     return Integer.parseInt(value);
   }
 

@@ -1,7 +1,8 @@
 package org.estafette.bench.gpu;
 
 import java.util.List;
-import java.util.Locale;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * The difference between a device's results and the reference.
@@ -18,10 +19,12 @@ record Agreement(String what, double difference, double allowed) {
 
   static Agreement of(
       String what, List<float[]> results, List<float[]> references, double allowed) {
-    if (results.size() != references.size()) {
-      throw new IllegalStateException(
-          what + ": results=" + results.size() + " (expected " + references.size() + ")");
-    }
+    Require.state(
+        results.size() == references.size(),
+        "%s: results=%s (expected %s)",
+        what,
+        results.size(),
+        references.size());
     double worst = 0;
     for (int i = 0; i < results.size(); i++) {
       // Math.max propagates NaN.
@@ -44,12 +47,7 @@ record Agreement(String what, double difference, double allowed) {
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
-        "%-4s %-58s %.2e (at most %.0e)",
-        holds() ? "ok" : "BAD",
-        what,
-        difference,
-        allowed);
+    return Texts.format(
+        "%-4s %-58s %.2e (at most %.0e)", holds() ? "ok" : "BAD", what, difference, allowed);
   }
 }

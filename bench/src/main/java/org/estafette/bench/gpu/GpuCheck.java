@@ -16,6 +16,7 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceProvider;
 import org.estafette.device.Devices;
 import org.estafette.device.cuda.KernelReport;
+import org.estafette.notice.Texts;
 
 /**
  * Checks a GPU: correctness compared with the CPU, training throughput of GPT-2 124M, and the
@@ -147,7 +148,7 @@ public final class GpuCheck {
         s.tokensPerSecond(),
         operations / 1e12,
         peak.isPresent()
-            ? String.format(Locale.ROOT, ", MFU %.1f %%", 100 * operations / peak.getAsDouble())
+            ? Texts.format(", MFU %.1f %%", 100 * operations / peak.getAsDouble())
             : ", MFU unknown for this GPU",
         model.batch(),
         model.config().context(),

@@ -14,6 +14,7 @@ import org.estafette.cli.Main;
 import org.estafette.cli.client.ManagementClient;
 import org.estafette.cli.client.ManagementTarget;
 import org.estafette.cli.process.ChildJvm;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.RunStatus;
 
 /** The tasks of a LoRA fine-tune of stories260K with {@link SleepingSteps}, on loopback. */
@@ -56,12 +57,11 @@ final class Job implements AutoCloseable {
     this.stepMillis = stepMillis;
     this.line =
         List.of(
-            ("train --job --plain --host 127.0.0.1 --threads 1 --model docs/data/stories260K --data"
-                    + " LICENSE --lora --context 8 --batch 1 --set evaluation.every=1"
-                    + " --set data.transform="
-                    + SleepingSteps.class.getName()
-                    + " "
-                    + options)
+            (Texts.format(
+                    "train --job --plain --host 127.0.0.1 --threads 1 --model docs/data/stories260K"
+                        + " --data LICENSE --lora --context 8 --batch 1 --set evaluation.every=1"
+                        + " --set data.transform=%s %s",
+                    SleepingSteps.class.getName(), options))
                 .split(" ", -1));
     System.out.println("the processes write to " + folder);
   }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.notice.Texts;
 
 /**
  * A task for learning from rewards.
@@ -49,11 +50,9 @@ record Task(
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "--tasks "
-                    + name
-                    + " (expected some of "
-                    + ALL.stream().map(Task::name).toList()
-                    + ")"));
+                Texts.format(
+                    "--tasks %s (expected some of %s)",
+                    name, ALL.stream().map(Task::name).toList())));
   }
 
   /** Writes the data, and returns the options of {@code train}. */

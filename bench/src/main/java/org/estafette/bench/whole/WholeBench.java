@@ -21,6 +21,7 @@ import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
+import org.estafette.notice.Require;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;
@@ -143,10 +144,7 @@ public final class WholeBench implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (rounds < 2) {
-      throw new IllegalArgumentException(
-          "rounds=" + rounds + " (expected >= 2: the first is a warm-up)");
-    }
+    Require.argument(rounds >= 2, "rounds=%s (expected >= 2: the first is a warm-up)", rounds);
     batch = batch > 0 ? batch : size.batch;
     tokensPerStep = batch * size.context;
     RunConfig config = config();

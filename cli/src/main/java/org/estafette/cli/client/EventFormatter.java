@@ -1,9 +1,9 @@
 package org.estafette.cli.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
@@ -48,8 +48,7 @@ public final class EventFormatter implements Consumer<String> {
                   + RewardText.line(p.figures(), ", ")
                   + (p.hasValidation() ? ", held-out " + RewardText.score(p.heldOut()) : "");
           case Metric.ProgressPoint p ->
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "progress  %s tokens, loss %s%s, %s/s, %d workers, version %d",
                   NumberFormats.count(p.tokens()),
                   NumberFormats.loss(p.trainLoss()),
@@ -60,8 +59,7 @@ public final class EventFormatter implements Consumer<String> {
                   p.workers(),
                   p.version());
           case Metric.PushRecord p ->
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "%s  round %d %s%s, %d steps in %s, staleness %d, loss %s",
                   p.worker(),
                   p.round(),
@@ -84,6 +82,6 @@ public final class EventFormatter implements Consumer<String> {
           case Metric.FaultRecord e ->
               "fault " + e.id() + "  " + e.kind() + " " + e.phase() + ": " + e.reason();
         };
-    return String.format(Locale.ROOT, "%8.1f s  %s", metric.seconds(), what);
+    return Texts.format("%8.1f s  %s", metric.seconds(), what);
   }
 }

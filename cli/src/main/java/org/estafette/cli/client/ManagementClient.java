@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.RunState;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.text.Json;
@@ -116,12 +117,10 @@ public final class ManagementClient implements AutoCloseable {
             .asText();
     if (!actualRun.equals(target.run())) {
       throw new UnreachableException(
-          where()
-              + " has "
-              + (actualRun.isEmpty() ? "no run" : "run " + actualRun)
-              + " (expected "
-              + target.run()
-              + ", which must have ended); select an active run with --run DIR or --url URL");
+          Texts.format(
+              "%s has %s (expected %s, which must have ended); select an active run with --run DIR"
+                  + " or --url URL",
+              where(), actualRun.isEmpty() ? "no run" : "run " + actualRun, target.run()));
     }
     identified = true;
   }
@@ -188,10 +187,9 @@ public final class ManagementClient implements AutoCloseable {
         Read next = lines.poll(idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
         if (next == null) {
           throw new UnreachableException(
-              where()
-                  + " has been silent for "
-                  + idleTimeout.toSeconds()
-                  + " s; is its machine gone?");
+              Texts.format(
+                  "%s has been silent for %s s; is its machine gone?",
+                  where(), idleTimeout.toSeconds()));
         }
         if (next.failure() != null) {
           throw next.failure();
@@ -260,11 +258,10 @@ public final class ManagementClient implements AutoCloseable {
                   + " asks for a password: name the run with --run DIR instead of --url, pass its"
                   + " keys with --keys DIR, or a file such as its management.token with"
                   + " --password-file, or set ESTAFETTE_PASSWORD or ESTAFETTE_PASSWORD_FILE"
-              : where()
-                  + " rejected user "
-                  + target.user()
-                  + " with this password (expected the credentials in estafette.management or in"
-                  + " the node's key folder)");
+              : Texts.format(
+                  "%s rejected user %s with this password (expected the credentials in"
+                      + " estafette.management or in the node's key folder)",
+                  where(), target.user()));
     }
     try {
       JsonNode problem = Json.LINES.readTree(body);
@@ -318,11 +315,10 @@ public final class ManagementClient implements AutoCloseable {
         ? where()
             + " presents a certificate that this machine does not trust, such as one from"
             + " `estafette keys create`: pass the cluster's keys with --keys DIR"
-        : where()
-            + " presents a certificate that the authority in "
-            + target.keys().path()
-            + " did not issue, or issued for another host: "
-            + t.getMessage();
+        : Texts.format(
+            "%s presents a certificate that the authority in %s did not issue, or issued for"
+                + " another host: %s",
+            where(), target.keys().path(), t.getMessage());
   }
 
   private String where() {

@@ -2,8 +2,8 @@ package org.estafette.cli.client;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.StrategyWords;
 import org.estafette.training.monitor.RunStatus;
 import org.estafette.training.record.NumberFormats;
@@ -58,10 +58,9 @@ public final class StatusFormatter {
       fact(
           lines,
           "training",
-          "learning rate "
-              + number(t.learningRate(), "")
-              + ", gradient norm "
-              + number(t.gradientNorm(), " before clipping"));
+          Texts.format(
+              "learning rate %s, gradient norm %s",
+              number(t.learningRate(), ""), number(t.gradientNorm(), " before clipping")));
       if (!t.figures().isEmpty()) {
         fact(
             lines,
@@ -89,15 +88,14 @@ public final class StatusFormatter {
     fact(
         lines,
         "staleness",
-        String.format(Locale.ROOT, "mean %.1f, max %d", s.staleness().mean(), s.staleness().max()));
+        Texts.format("mean %.1f, max %d", s.staleness().mean(), s.staleness().max()));
     Extras.lines(Place.STATUS, s.extras()).forEach(line -> fact(lines, line.label(), line.text()));
     Exchanges e = s.exchanges();
     if (e != null) {
       fact(
           lines,
           "exchanges",
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%d fresh, %d held, %d superseded; graph epoch %d, %d repairs; consensus %s",
               e.fresh(),
               e.held(),
@@ -129,7 +127,7 @@ public final class StatusFormatter {
   }
 
   private static String number(@Nullable Double value, String unit) {
-    return value == null ? "–" : String.format(Locale.ROOT, "%.3g%s", value, unit);
+    return value == null ? "–" : Texts.format("%.3g%s", value, unit);
   }
 
   private static String tokens(RunStatus s) {
@@ -170,6 +168,6 @@ public final class StatusFormatter {
   }
 
   private static void fact(List<String> lines, String name, String value) {
-    lines.add(String.format(Locale.ROOT, "  %-10s %s", name, value));
+    lines.add(Texts.format("  %-10s %s", name, value));
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import org.estafette.notice.Texts;
 import org.estafette.training.monitor.WorkerStatus;
 import org.estafette.training.record.MachineColumns;
 import org.estafette.training.record.NumberFormats;
@@ -96,8 +97,7 @@ public final class WorkersFormatter {
   }
 
   private static String restart(WorkerStatus.Restart r) {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "ended at %s (incarnation %d): %s; %d steps lost, %s",
         NumberFormats.duration(r.seconds()),
         r.incarnation(),

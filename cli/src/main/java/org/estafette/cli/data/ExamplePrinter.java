@@ -8,6 +8,7 @@ import org.estafette.algorithm.data.Example;
 import org.estafette.format.chat.EncodedRecord;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.tokenizer.ChatTokenizer;
+import org.estafette.notice.Texts;
 
 /** Writes examples as the model sees them, with the tokens that count marked. */
 record ExamplePrinter(ChatTokenizer tokenizer, int context, boolean colour) {
@@ -31,9 +32,7 @@ record ExamplePrinter(ChatTokenizer tokenizer, int context, boolean colour) {
           kept.counted(),
           switch (record.fate(context)) {
             case WHOLE -> "";
-            case CUT ->
-                String.format(
-                    Locale.ROOT, "; the last %,d are cut", whole.length() - kept.length());
+            case CUT -> Texts.format("; the last %,d are cut", whole.length() - kept.length());
             case TOO_LONG -> "; left out, because its answer begins beyond the context";
             case NOTHING_TO_LEARN -> "; left out, because it has nothing to learn";
             case ALIKE -> "; left out, because both answers are the same within the context";

@@ -11,6 +11,7 @@ import org.estafette.actor.session.GatewayPlan;
 import org.estafette.cli.client.TextTable;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.invitation.GatewayAddress;
@@ -85,11 +86,9 @@ public final class MachinesCommand implements Callable<Integer> {
     for (Issued line : paired.expiredLines()) {
       if (paired.invitations().all().stream().noneMatch(one -> one.line().equals(line.id()))) {
         System.out.println(
-            "  invitation "
-                + line.id()
-                + " expired on "
-                + InviteCommand.time(line.expires())
-                + ", before a run had paired a machine with it");
+            Texts.format(
+                "  invitation %s expired on %s, before a run had paired a machine with it",
+                line.id(), InviteCommand.time(line.expires())));
       }
     }
   }
@@ -97,15 +96,13 @@ public final class MachinesCommand implements Callable<Integer> {
   private static void printLines(PairedMachines paired) {
     for (Issued line : paired.lines()) {
       System.out.println(
-          "  invitation "
-              + line.id()
-              + " of "
-              + InviteCommand.time(line.made())
-              + " can pair further machines"
-              + (line.expires() == null ? "" : " until " + InviteCommand.time(line.expires()))
-              + "; `estafette machines remove "
-              + line.id()
-              + "` revokes it");
+          Texts.format(
+              "  invitation %s of %s can pair further machines%s; `estafette machines remove %s`"
+                  + " revokes it",
+              line.id(),
+              InviteCommand.time(line.made()),
+              line.expires() == null ? "" : " until " + InviteCommand.time(line.expires()),
+              line.id()));
     }
   }
 
@@ -271,12 +268,10 @@ public final class MachinesCommand implements Callable<Integer> {
         if (paired.hasHad(named, twin)) {
           System.out.println(
               Notice.caution(
-                      named.label()
-                          + " once had the secret that "
-                          + twin.label()
-                          + " uses, and may have kept a copy; a new invitation for "
-                          + twin.label()
-                          + " ends that secret")
+                      Texts.format(
+                          "%s once had the secret that %s uses, and may have kept a copy; a new"
+                              + " invitation for %s ends that secret",
+                          named.label(), twin.label(), twin.label()))
                   .indented());
         }
       }

@@ -2,12 +2,12 @@ package org.estafette.cli.manage;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.estafette.cli.client.TextTable;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.FolderOverview;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
@@ -93,8 +93,7 @@ final class RunsFormatter {
     Long budget = run.budgetTokens();
     return run.state() == FolderOverview.State.FINISHED || budget == null || budget == 0
         ? run.state().json()
-        : String.format(
-            Locale.ROOT, "%s at %.0f %%", run.state().json(), 100.0 * run.tokens() / budget);
+        : Texts.format("%s at %.0f %%", run.state().json(), 100.0 * run.tokens() / budget);
   }
 
   /** The settings in which this run differs from the others; all if it is the only one. */

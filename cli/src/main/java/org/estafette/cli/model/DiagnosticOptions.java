@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -15,6 +14,7 @@ import org.estafette.algorithm.diagnostic.Diagnostic.Finding;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -108,7 +108,7 @@ final class DiagnosticOptions {
 
   static String text(Map<String, Finding> findings) {
     return findings.entrySet().stream()
-        .map(e -> String.format(Locale.ROOT, "%-17s  %s", e.getKey(), e.getValue().text()))
+        .map(e -> Texts.format("%-17s  %s", e.getKey(), e.getValue().text()))
         .collect(Collectors.joining(System.lineSeparator()));
   }
 

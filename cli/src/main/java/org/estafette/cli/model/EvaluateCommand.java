@@ -29,6 +29,7 @@ import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
@@ -260,11 +261,9 @@ public final class EvaluateCommand implements Callable<Integer> {
     Path conf = RunFolder.ofCheckpoint(checkpoint.folder()).config();
     if (!Files.isRegularFile(conf)) {
       throw new ConfigException(
-          "there is no "
-              + conf
-              + ": "
-              + command
-              + " needs the run folder that the checkpoint belongs to");
+          Texts.format(
+              "there is no %s: %s needs the run folder that the checkpoint belongs to",
+              conf, command));
     }
     return conf;
   }
@@ -343,12 +342,11 @@ public final class EvaluateCommand implements Callable<Integer> {
   private void refuseFormat() {
     if (inference.given().isPresent()) {
       throw new ConfigException(
-          "--base-format "
-              + inference.format
-              + " for "
-              + location
-              + ", which is measured in float32 (expected adapters, or a built-in language model"
-              + " with cross-entropy, and neither --gradients nor an average of parameters)");
+          Texts.format(
+              "--base-format %s for %s, which is measured in float32 (expected adapters, or a"
+                  + " built-in language model with cross-entropy, and neither --gradients nor an"
+                  + " average of parameters)",
+              inference.format, location));
     }
   }
 

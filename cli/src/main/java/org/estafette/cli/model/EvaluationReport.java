@@ -2,10 +2,10 @@ package org.estafette.cli.model;
 
 import com.typesafe.config.ConfigUtil;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.Measurement;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.NumberFormats;
 
 /**
@@ -35,36 +35,29 @@ record EvaluationReport(
     Score score = measured.score();
     StringBuilder json = new StringBuilder();
     json.append(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "{\"checkpoint\": %s, \"validation_loss\": %.6f,",
-            ConfigUtil.quoteString(model.toString()),
-            score.loss()));
+            ConfigUtil.quoteString(model.toString()), score.loss()));
     if (score.classifies()) {
-      json.append(String.format(Locale.ROOT, " \"validation_accuracy\": %.6f,", score.accuracy()));
+      json.append(Texts.format(" \"validation_accuracy\": %.6f,", score.accuracy()));
     }
     if (bytesPerToken > 0 && perToken()) {
       json.append(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               " \"perplexity\": %.6f, \"loss_per_byte\": %.6f,",
-              Math.exp(score.loss()),
-              score.loss() / bytesPerToken));
+              Math.exp(score.loss()), score.loss() / bytesPerToken));
     }
     if (!Double.isNaN(ofAverage)) {
-      json.append(String.format(Locale.ROOT, " \"validation_loss_of_average\": %.6f,", ofAverage));
+      json.append(Texts.format(" \"validation_loss_of_average\": %.6f,", ofAverage));
     }
     details.fields().forEach((name, value) -> json.append(" \"" + name + "\": " + value + ","));
     if (bytesPerToken > 0) {
       json.append(" \"counted_tokens\": ").append(measured.counted()).append(',');
     }
     json.append(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             " \"tokens\": %d, \"tokens_available\": %d, \"batches\": %d}",
-            measured.tokens(),
-            measured.available(),
-            measured.batches()));
+            measured.tokens(), measured.available(), measured.batches()));
     return json.toString();
   }
 
@@ -72,19 +65,17 @@ record EvaluationReport(
   public String toString() {
     Score score = measured.score();
     double loss = score.loss();
-    String text = String.format(Locale.ROOT, "validation loss %.4f nats", loss);
+    String text = Texts.format("validation loss %.4f nats", loss);
     if (!perToken()) {
-      text += String.format(Locale.ROOT, " in the mean of %,d pairs", measured.terms());
+      text += Texts.format(" in the mean of %,d pairs", measured.terms());
     } else if (bytesPerToken > 0 && bytesPerToken != 1) {
       double perByte = loss / bytesPerToken;
-      text +=
-          String.format(
-              Locale.ROOT, " per token, %.4f nats (%.4f bits) per byte", perByte, perByte / BIT);
+      text += Texts.format(" per token, %.4f nats (%.4f bits) per byte", perByte, perByte / BIT);
     } else {
-      text += String.format(Locale.ROOT, " (%.4f bits)", loss / BIT);
+      text += Texts.format(" (%.4f bits)", loss / BIT);
     }
     if (bytesPerToken > 0 && perToken()) {
-      text += String.format(Locale.ROOT, ", perplexity %.4g", Math.exp(loss));
+      text += Texts.format(", perplexity %.4g", Math.exp(loss));
     }
     if (score.classifies()) {
       text += ", " + NumberFormats.percent(score.accuracy()) + " correct";
@@ -92,17 +83,12 @@ record EvaluationReport(
     String unit = bytesPerToken > 0 ? "tokens" : "samples";
     text +=
         measured.counted() < measured.tokens()
-            ? String.format(
-                Locale.ROOT,
-                " over %,d counted tokens of %,d, %s",
-                measured.counted(),
-                measured.tokens(),
-                model)
-            : String.format(Locale.ROOT, " over %,d %s, %s", measured.tokens(), unit, model);
+            ? Texts.format(
+                " over %,d counted tokens of %,d, %s", measured.counted(), measured.tokens(), model)
+            : Texts.format(" over %,d %s, %s", measured.tokens(), unit, model);
     if (measured.tokens() < measured.available()) {
       text +=
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%nmeasured only %,d of %,d %s: %s",
               measured.tokens(),
               measured.available(),
@@ -117,7 +103,6 @@ record EvaluationReport(
             .collect(Collectors.joining());
     return Double.isNaN(ofAverage)
         ? text
-        : text
-            + String.format(Locale.ROOT, "%nrunning mean    %.4f nats (outer.average)", ofAverage);
+        : text + Texts.format("%nrunning mean    %.4f nats (outer.average)", ofAverage);
   }
 }

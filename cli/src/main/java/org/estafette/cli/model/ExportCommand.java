@@ -39,6 +39,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.GgufExport;
 import org.estafette.training.checkpoint.ModelExport;
 import org.estafette.training.config.ConfigReader;
@@ -274,14 +275,13 @@ public final class ExportCommand implements Callable<Integer> {
   private void checkTokens(Tokenizer tokenizer, ModelArchitecture form) throws ModelFileException {
     if (!PortableTokenizer.keepsTokensBeside(tokenizer, form.type())) {
       throw new ModelFileException(
-          path
-              + " was trained on other tokens than Transformers finds beside a model of the type "
-              + form.type()
-              + ", whose rules for splitting text it applies to every tokenizer (expected the same"
-              + " tokens); export a GGUF file, which keeps the trained tokens, or train it further"
-              + " in a new run with --model "
-              + path
-              + ", which takes those of Transformers");
+          Texts.format(
+              "%s was trained on other tokens than Transformers finds beside a model of the type"
+                  + " %s, whose rules for splitting text it applies to every tokenizer (expected"
+                  + " the same tokens); export a GGUF file, which keeps the trained tokens, or"
+                  + " train it further in a new run with --model %s, which takes those of"
+                  + " Transformers",
+              path, form.type(), path));
     }
   }
 

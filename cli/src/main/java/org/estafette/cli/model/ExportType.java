@@ -2,7 +2,6 @@ package org.estafette.cli.model;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import org.estafette.actor.session.StoredModel;
@@ -11,6 +10,7 @@ import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
@@ -77,7 +77,7 @@ record ExportType(WeightFormat format, OptionalDouble kept, @Nullable Notice not
   }
 
   static String percent(double share) {
-    return String.format(Locale.ROOT, "%.0f %%", 100 * share);
+    return Texts.format("%.0f %%", 100 * share);
   }
 
   private static boolean isNew(Path given) {

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +47,7 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.ConsoleInput;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.ConfigException;
@@ -355,12 +355,10 @@ public final class GenerateCommand implements Callable<Integer> {
     if (read < text.length) {
       tell(
           Notice.caution(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "the prompt has %,d tokens, and the model's context %,d: it reads only the"
                       + " end",
-                  text.length,
-                  context)));
+                  text.length, context)));
     }
     GenerationSpeed timed = new GenerationSpeed(read, System::nanoTime);
     int[] answer =

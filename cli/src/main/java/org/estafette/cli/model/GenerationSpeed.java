@@ -1,7 +1,7 @@
 package org.estafette.cli.model;
 
-import java.util.Locale;
 import java.util.function.LongSupplier;
+import org.estafette.notice.Texts;
 
 /** Times one continuation: the prompt up to the first new token, and the tokens after that. */
 final class GenerationSpeed {
@@ -36,7 +36,7 @@ final class GenerationSpeed {
   }
 
   private static String rate(String what, int tokens, long nanos) {
-    return String.format(
-        Locale.ROOT, "%s %,.1f tokens/s over %,d", what, tokens * 1e9 / Math.max(1, nanos), tokens);
+    return Texts.format(
+        "%s %,.1f tokens/s over %,d", what, tokens * 1e9 / Math.max(1, nanos), tokens);
   }
 }

@@ -3,6 +3,7 @@ package org.estafette.cli.model;
 import java.io.PrintStream;
 import java.util.Locale;
 import org.estafette.algorithm.train.GradientReport;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 
 /** Says what a model's gradients mean for a run's settings. */
@@ -38,8 +39,7 @@ final class GradientAdvice {
         "                sharpness %.3g along the gradient: %s%n",
         report.sharpness(),
         report.sharpness() > 0
-            ? String.format(
-                Locale.ROOT, "plain SGD is stable up to inner.rate = %.2g", 2 / report.sharpness())
+            ? Texts.format("plain SGD is stable up to inner.rate = %.2g", 2 / report.sharpness())
             : "the loss curves downwards");
   }
 }

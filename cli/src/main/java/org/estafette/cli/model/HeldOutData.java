@@ -12,6 +12,7 @@ import org.estafette.cli.options.TypedValues;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
@@ -62,10 +63,9 @@ record HeldOutData(Path folder, RunConfig run) {
     String start = run.model().adapter().isEmpty() ? run.model().init() : run.model().adapter();
     return start.isEmpty() || !run.data().isText() || !StoredModel.isExternal(Path.of(start))
         ? ""
-        : "; to measure its base on the same part: estafette evaluate "
-            + start
-            + " --data "
-            + folder;
+        : Texts.format(
+            "; to measure its base on the same part: estafette evaluate %s --data %s",
+            start, folder);
   }
 
   /**
@@ -102,12 +102,10 @@ record HeldOutData(Path folder, RunConfig run) {
 
   ConfigException refusal(Object model) {
     return new ConfigException(
-        "evaluate "
-            + model
-            + " on what "
-            + folder
-            + " has held out (expected a run on text or chats, and the folder or name of a model"
-            + " with the same tokenizer, such as its base); to compare any two models, give both"
-            + " the same file with --data");
+        Texts.format(
+            "evaluate %s on what %s has held out (expected a run on text or chats, and the folder"
+                + " or name of a model with the same tokenizer, such as its base); to compare any"
+                + " two models, give both the same file with --data",
+            model, folder));
   }
 }

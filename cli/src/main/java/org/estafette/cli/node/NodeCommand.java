@@ -36,6 +36,7 @@ import org.estafette.cli.setup.EngineOffer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
+import org.estafette.notice.Texts;
 import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.ConfigReader;
@@ -314,11 +315,10 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
     JoinTarget target = JoinTarget.of(join, given, System.getenv());
     if (lack.isPresent() && target.where().startsWith("file:")) {
       throw JoinException.temporary(
-          "no run to join after "
-              + patience.toSeconds()
-              + " s: "
-              + lack.get()
-              + "; check the path, or wait longer with --set cluster.timeout=10m");
+          Texts.format(
+              "no run to join after %s s: %s; check the path, or wait longer with --set"
+                  + " cluster.timeout=10m",
+              patience.toSeconds(), lack.get()));
     }
     return target;
   }
@@ -496,11 +496,10 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
       return log;
     } catch (IOException e) {
       System.err.println(
-          "  no log    "
-              + log
-              + " cannot be written ("
-              + e
-              + "); choose another file with ESTAFETTE_OPTS=-Destafette.log=FILE");
+          Texts.format(
+              "  no log    %s cannot be written (%s); choose another file with"
+                  + " ESTAFETTE_OPTS=-Destafette.log=FILE",
+              log, e));
       return null;
     }
   }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -12,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Network;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
@@ -88,13 +88,11 @@ record ServiceUnit(List<String> command, Path folder, Path home, Map<String, Str
         .filter(denied -> path.startsWith(denied) || real(path).startsWith(real(denied)))
         .map(denied ->
             Notice.caution(
-                "the service needs "
-                    + path
-                    + ", but unless you have granted access, macOS keeps services out of "
-                    + denied.getFileName()
-                    + "; if it does not start, "
-                    + remedy
-                    + " another folder, such as ~/estafette"));
+                Texts.format(
+                    "the service needs %s, but unless you have granted access, macOS keeps services"
+                        + " out of %s; if it does not start, %s another folder, such as"
+                        + " ~/estafette",
+                    path, denied.getFileName(), remedy)));
   }
 
   private static Path real(Path path) {
@@ -106,8 +104,7 @@ record ServiceUnit(List<String> command, Path folder, Path home, Map<String, Str
   }
 
   private String systemd() {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         """
         # Save as ~/.config/systemd/user/estafette.service, and run:
         #   systemctl --user enable --now estafette
@@ -151,8 +148,7 @@ record ServiceUnit(List<String> command, Path folder, Path home, Map<String, Str
   private String launchd() {
     Map<String, String> marked = new TreeMap<>(environment);
     marked.put(Network.LAUNCHD_AGENT, "1");
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         """
         <?xml version="1.0" encoding="UTF-8"?>
         <!-- Save as ~/Library/LaunchAgents/org.estafette.node.plist, and run:

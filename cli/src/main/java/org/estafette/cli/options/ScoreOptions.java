@@ -17,6 +17,7 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.section.EvaluationSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
@@ -216,7 +217,7 @@ public final class ScoreOptions {
         "score %s: %s %,d answers%s by %s, %s%n",
         result,
         result.share()
-            ? String.format(Locale.ROOT, "%,d of", Math.round(result.value() * result.answers()))
+            ? Texts.format("%,d of", Math.round(result.value() * result.answers()))
             : "the mean of",
         result.answers(),
         result.share() ? " are right" : "",

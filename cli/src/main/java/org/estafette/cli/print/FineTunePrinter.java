@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.RewardText;
 import org.estafette.training.record.RewardedAnswer;
 import org.estafette.training.record.summary.FineTuneResult;
@@ -40,9 +41,7 @@ public final class FineTunePrinter {
       out.printf(
           Locale.ROOT,
           "  result    validation loss %s before, %.3f %s, on %s%n",
-          result.before() == null
-              ? "not measured"
-              : String.format(Locale.ROOT, "%.3f", result.before()),
+          result.before() == null ? "not measured" : Texts.format("%.3f", result.before()),
           result.after(),
           result.complete() ? "after" : "so far",
           result.measuredOn());
@@ -62,11 +61,7 @@ public final class FineTunePrinter {
       score
           .metrics()
           .forEach((name, value) ->
-              text(
-                  out,
-                  "metric",
-                  String.format(Locale.ROOT, "%s %.6g%s", name, value, when),
-                  false));
+              text(out, "metric", Texts.format("%s %.6g%s", name, value, when), false));
     }
   }
 
@@ -122,6 +117,6 @@ public final class FineTunePrinter {
               ? "… " + line.substring(line.offsetByCodePoints(0, excess))
               : line.substring(0, line.offsetByCodePoints(0, SHOWN_CHARACTERS)) + " …";
     }
-    return String.format(Locale.ROOT, "  %-9s %s", label, line.isEmpty() ? "(nothing)" : line);
+    return Texts.format("  %-9s %s", label, line.isEmpty() ? "(nothing)" : line);
   }
 }

@@ -2,7 +2,6 @@ package org.estafette.cli.print;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +13,7 @@ import org.estafette.cli.progress.Detail;
 import org.estafette.cli.progress.ProgressDisplay;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.monitor.RunStatus;
@@ -39,8 +39,7 @@ public final class ProgressPrinter {
   /** Prints the events that a simulated run shows too: faults, validations and notes. */
   public static void showSimulated(ProgressDisplay display, Metric metric) {
     if (metric instanceof Metric.FaultRecord f) {
-      display.message(
-          String.format(Locale.ROOT, "  fault %d %s: %s", f.id(), f.phase(), f.reason()));
+      display.message(Texts.format("  fault %d %s: %s", f.id(), f.phase(), f.reason()));
     } else if (metric instanceof Metric.RunEvent e && e.kind() == Metric.RunKind.NOTE) {
       EventTopic.shown(e).ifPresent(display::show);
     } else if (metric instanceof Metric.ProgressPoint p
@@ -113,7 +112,7 @@ public final class ProgressPrinter {
 
   private static List<String> lines(Map<String, String> facts, List<String> choices) {
     List<String> lines = new ArrayList<>();
-    facts.forEach((name, fact) -> lines.add(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
+    facts.forEach((name, fact) -> lines.add(Texts.format("  %-9s %s", name, fact)));
     String label = "  chosen    ";
     for (String choice : choices) {
       lines.add(label + choice);

@@ -1,12 +1,12 @@
 package org.estafette.cli.print;
 
 import java.io.PrintStream;
-import java.util.Locale;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.cache.Sizes;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.ProgressPrinter;
+import org.estafette.notice.Texts;
 
 /** Shows the progress of reading the data. */
 public final class ReadProgressPrinter implements ReadProgress {
@@ -28,12 +28,7 @@ public final class ReadProgressPrinter implements ReadProgress {
 
   private String text(long bytes, long expected, int documents) {
     String rate = Sizes.rate(bytes, System.nanoTime() - began);
-    return String.format(
-        Locale.ROOT,
-        "%s of %s, %s, %,d documents",
-        Sizes.bytes(bytes),
-        Sizes.bytes(expected),
-        rate,
-        documents);
+    return Texts.format(
+        "%s of %s, %s, %,d documents", Sizes.bytes(bytes), Sizes.bytes(expected), rate, documents);
   }
 }

@@ -19,6 +19,7 @@ import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StrategyWords;
@@ -61,10 +62,9 @@ public final class SummaryPrinter {
     s.sourceLosses()
         .forEach((source, loss) ->
             out.println(
-                "  source    validation "
-                    + validation(loss, null)
-                    + " on "
-                    + VisibleText.of(source)));
+                Texts.format(
+                    "  source    validation %s on %s",
+                    validation(loss, null), VisibleText.of(source))));
     Exchanges e = s.exchanges();
     if (detail == Detail.USUAL) {
       refusals(out, s);
@@ -171,9 +171,7 @@ public final class SummaryPrinter {
         s.tokens(),
         s.seconds(),
         s.tokensPerSecond(),
-        Double.isNaN(s.finalLoss())
-            ? "not measured"
-            : String.format(Locale.ROOT, "%.3f", s.finalLoss()),
+        Double.isNaN(s.finalLoss()) ? "not measured" : Texts.format("%.3f", s.finalLoss()),
         validation(s.validationLoss(), s.validationAccuracy()));
   }
 
@@ -288,9 +286,7 @@ public final class SummaryPrinter {
                 Collectors.joining(
                     many ? " … " : ", ",
                     "  steps     ",
-                    steps != null && all < steps
-                        ? String.format(Locale.ROOT, " of the last %,d", all)
-                        : "")));
+                    steps != null && all < steps ? Texts.format(" of the last %,d", all) : "")));
   }
 
   private static void fairness(PrintStream out, Summary s) {
@@ -357,14 +353,14 @@ public final class SummaryPrinter {
         e.superseded(),
         s.pushes().refusals(),
         reasons(s),
-        e.consensus() == null ? "not measured" : String.format(Locale.ROOT, "%.4g", e.consensus()));
+        e.consensus() == null ? "not measured" : Texts.format("%.4g", e.consensus()));
   }
 
   private static String validation(@Nullable Double nats, @Nullable Double accuracy) {
     if (nats == null) {
       return "not measured";
     }
-    String loss = String.format(Locale.ROOT, "%.3f nats", nats);
+    String loss = Texts.format("%.3f nats", nats);
     return accuracy == null ? loss : loss + ", " + NumberFormats.percent(accuracy) + " correct";
   }
 

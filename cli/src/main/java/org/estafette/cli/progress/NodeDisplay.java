@@ -3,7 +3,6 @@ package org.estafette.cli.progress;
 import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -14,6 +13,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.notice.LiveLine;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.record.LongWait;
 import org.estafette.training.record.NumberFormats;
@@ -140,9 +140,7 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   public synchronized void methods(Supplier<Map<String, String>> facts) {
     if (detail == Detail.VERBOSE && !toldMethods) {
       toldMethods = true;
-      facts
-          .get()
-          .forEach((label, text) -> message(String.format(Locale.ROOT, "  %-9s %s", label, text)));
+      facts.get().forEach((label, text) -> message(Texts.format("  %-9s %s", label, text)));
     }
   }
 
@@ -210,10 +208,9 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
   public synchronized void unused(PeerId worker, String why) {
     if (unused.add(worker)) {
       message(
-          "  unused    the run goes on without "
-              + worker
-              + ", because "
-              + PlainText.line(why, PlainText.REASON));
+          Texts.format(
+              "  unused    the run goes on without %s, because %s",
+              worker, PlainText.line(why, PlainText.REASON)));
       message(
           "            Nothing is broken. The worker trains again if it gets faster, or"
               + " if the others leave or slow down.");

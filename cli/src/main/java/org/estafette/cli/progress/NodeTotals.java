@@ -2,12 +2,12 @@ package org.estafette.cli.progress;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.Outcome;
 import org.estafette.cache.Sizes;
 import org.estafette.cli.progress.ProgressLine.Piece;
 import org.estafette.format.data.file.Phrases;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
 
@@ -102,8 +102,7 @@ final class NodeTotals {
 
   /** The line for a log. */
   String plain(String waiting) {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%9s  rounds %,d  steps %,d%s  sent %s  received %s%s%s%s",
         NumberFormats.duration(seconds),
         rounds,
@@ -122,7 +121,7 @@ final class NodeTotals {
   }
 
   private String pushes() {
-    return String.format(Locale.ROOT, "  pushes %,d accepted", accepted)
+    return Texts.format("  pushes %,d accepted", accepted)
         + ProgressLine.staleness(meanStaleness(), mostStaleness);
   }
 

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.reward.RewardFigures;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.RewardText;
@@ -84,9 +84,9 @@ final class ProgressLine {
   static String plain(ProgressView view, Detail detail) {
     var point = view.point();
     StringBuilder line = new StringBuilder();
-    line.append(String.format(Locale.ROOT, "%9s", NumberFormats.duration(point.seconds())));
+    line.append(Texts.format("%9s", NumberFormats.duration(point.seconds())));
     if (!Double.isNaN(view.fraction())) {
-      line.append(String.format(Locale.ROOT, "  %5.1f %%", 100 * view.fraction()));
+      line.append(Texts.format("  %5.1f %%", 100 * view.fraction()));
     }
     line.append("  steps ").append(steps(point));
     if (point.rewards() == null) {
@@ -95,7 +95,7 @@ final class ProgressLine {
       line.append("  answers ").append(NumberFormats.count(point.rewards().answers()));
       line.append(GAP).append(RewardText.line(point.figures(), GAP));
       line.append("  held-out ").append(RewardText.score(view.heldOut()));
-      line.append(String.format(Locale.ROOT, "  answers/s %.1f", point.throughput()));
+      line.append(Texts.format("  answers/s %.1f", point.throughput()));
     }
     line.append("  workers ").append(point.workers());
     if (detail == Detail.VERBOSE) {
@@ -136,7 +136,7 @@ final class ProgressLine {
     var point = view.point();
     List<Piece> pieces = new ArrayList<>();
     if (!Double.isNaN(view.fraction())) {
-      pieces.add(new Piece(String.format(Locale.ROOT, "%3.0f %%", 100 * view.fraction()), 7, ""));
+      pieces.add(new Piece(Texts.format("%3.0f %%", 100 * view.fraction()), 7, ""));
     }
     pieces.add(new Piece("step " + steps(point), 5, ""));
     if (point.rewards() == null) {
@@ -236,22 +236,20 @@ final class ProgressLine {
   }
 
   static String staleness(double mean, long most) {
-    return String.format(Locale.ROOT, "  staleness %.2f mean, %d max", mean, most);
+    return Texts.format("  staleness %.2f mean, %d max", mean, most);
   }
 
   static String briefStaleness(double mean, long most) {
-    return String.format(Locale.ROOT, "stale %.1f/%d", mean, most);
+    return Texts.format("stale %.1f/%d", mean, most);
   }
 
   /** Not rounded, so that each step shows. */
   private static String steps(Metric.ProgressPoint point) {
-    return String.format(Locale.ROOT, "%,d", point.localSteps());
+    return Texts.format("%,d", point.localSteps());
   }
 
   private static String distance(Exchanges exchanges) {
-    return exchanges.consensus() == null
-        ? "–"
-        : String.format(Locale.ROOT, "%.3g", exchanges.consensus());
+    return exchanges.consensus() == null ? "–" : Texts.format("%.3g", exchanges.consensus());
   }
 
   private static String pushes(Pushes pushes) {
@@ -292,7 +290,7 @@ final class ProgressLine {
   private static String clock(double seconds) {
     long s = Math.round(Math.min(seconds, 1e9));
     return s < 3600
-        ? String.format(Locale.ROOT, "%d:%02d", s / 60, s % 60)
-        : String.format(Locale.ROOT, "%d:%02d:%02d", s / 3600, s / 60 % 60, s % 60);
+        ? Texts.format("%d:%02d", s / 60, s % 60)
+        : Texts.format("%d:%02d:%02d", s / 3600, s / 60 % 60, s % 60);
   }
 }

@@ -14,6 +14,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Notices;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.text.Json;
 import picocli.CommandLine.Command;
@@ -112,11 +113,10 @@ public final class CacheCommand implements Callable<Integer> {
       }
       if (!unknown.isEmpty()) {
         throw new ConfigException(
-            "the cache has no "
-                + VisibleText.of(String.join(", ", unknown))
-                + " (expected an ID that `estafette cache` lists, or one of the kinds "
-                + String.join(", ", kinds)
-                + "); nothing was removed");
+            Texts.format(
+                "the cache has no %s (expected an ID that `estafette cache` lists, or one of the"
+                    + " kinds %s); nothing was removed",
+                VisibleText.of(String.join(", ", unknown)), String.join(", ", kinds)));
       }
     }
   }

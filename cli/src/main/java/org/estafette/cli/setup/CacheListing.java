@@ -15,6 +15,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.cli.client.TextTable;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.Hub;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 
 /**
@@ -105,12 +106,11 @@ record CacheListing(
       lines.add("");
     }
     lines.add(
-        (entries.stream().noneMatch(Entry::bounded) ? "nothing" : Sizes.bytes(bytes))
-            + " in the cache "
-            + folder
-            + ", of at most "
-            + Sizes.bytes(boundBytes)
-            + " (files.cache-size)");
+        Texts.format(
+            "%s in the cache %s, of at most %s (files.cache-size)",
+            entries.stream().noneMatch(Entry::bounded) ? "nothing" : Sizes.bytes(bytes),
+            folder,
+            Sizes.bytes(boundBytes)));
     if (!entries.stream().allMatch(Entry::bounded)) {
       lines.add("an engine is not counted, and only `estafette cache clean engine` removes it");
     }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.cli.options.TypedValues;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
@@ -132,13 +133,10 @@ public final class HyperparameterOptions {
     int parts = DeclaredKeys.reader(request.ofUser().tree()).get(ModelSection.ACCUMULATE);
     if (batch % parts != 0) {
       throw new ConfigException(
-          "--batch "
-              + batch
-              + " with model.accumulate = "
-              + parts
-              + " (expected a multiple of "
-              + parts
-              + ": --batch is the whole step, and model.accumulate the number of its parts)");
+          Texts.format(
+              "--batch %s with model.accumulate = %s (expected a multiple of %s: --batch is the"
+                  + " whole step, and model.accumulate the number of its parts)",
+              batch, parts, parts));
     }
     return request.withGiven(
         given.withDerived(BATCH, batch / parts, "--batch, divided by model.accumulate"));
@@ -153,11 +151,9 @@ public final class HyperparameterOptions {
       int begun = request.asBegun().model().lora().map(LoraConfig::rank).orElse(0);
       if (begun != rank) {
         throw new ConfigException(
-            "--rank "
-                + rank
-                + " for a run that "
-                + (begun == 0 ? "trains all weights" : "began with rank " + begun)
-                + " (expected no --rank with --resume, or a new run)");
+            Texts.format(
+                "--rank %s for a run that %s (expected no --rank with --resume, or a new run)",
+                rank, begun == 0 ? "trains all weights" : "began with rank " + begun));
       }
     } else if (request.known().model() == null) {
       ModelSection ofFile = request.withGiven(request.given().without(RANK)).resolve().model();
@@ -176,14 +172,10 @@ public final class HyperparameterOptions {
       String digits =
           BigDecimal.valueOf(given).movePointLeft(exponent).stripTrailingZeros().toPlainString();
       throw new ConfigException(
-          given().get(RATE)
-              + " would ruin the model (expected a rate far below 1 for "
-              + optimizer
-              + "); did you mean --lr "
-              + digits
-              + "e-"
-              + exponent
-              + "?");
+          Texts.format(
+              "%s would ruin the model (expected a rate far below 1 for %s); did you mean --lr"
+                  + " %se-%s?",
+              given().get(RATE), optimizer, digits, exponent));
     }
   }
 }

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +14,7 @@ import org.estafette.cli.process.ChildJvm;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.Supervisor;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.fault.CrashInjection;
 import org.estafette.training.record.RunFolder;
@@ -123,12 +123,9 @@ final class ServerChildren implements AutoCloseable {
     if (consecutive > MAX_CONSECUTIVE_FAILURES) {
       notices.accept(
           Notice.plain(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "%s ended with status %d, the %dth in a row: giving up",
-                  exit.name(),
-                  exit.status(),
-                  consecutive)));
+                  exit.name(), exit.status(), consecutive)));
       finish(ExitStatus.RUN.code());
       return;
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.Explanation;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.model.BaseSettings;
@@ -43,11 +44,9 @@ final class SettingNotes {
     if (config.model().context() > positions) {
       notes.add(
           Notice.note(
-              "a context of "
-                  + config.model().context()
-                  + " tokens is longer than the "
-                  + positions
-                  + " that the model was made for"));
+              Texts.format(
+                  "a context of %s tokens is longer than the %s that the model was made for",
+                  config.model().context(), positions)));
     }
     return notes;
   }

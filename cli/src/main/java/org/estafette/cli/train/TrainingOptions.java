@@ -14,6 +14,7 @@ import org.estafette.cli.options.OptionProvider;
 import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.options.ScoreOptions;
 import org.estafette.cli.options.TypedValues;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
@@ -326,10 +327,8 @@ public final class TrainingOptions {
     return BundledFaultPlans.find(given)
         .orElseThrow(() ->
             new ConfigException(
-                "--faults "
-                    + given
-                    + " (expected a file, or one of "
-                    + String.join(", ", BundledFaultPlans.names())
-                    + ")"));
+                Texts.format(
+                    "--faults %s (expected a file, or one of %s)",
+                    given, String.join(", ", BundledFaultPlans.names()))));
   }
 }

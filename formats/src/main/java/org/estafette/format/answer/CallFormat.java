@@ -8,12 +8,12 @@ import static org.estafette.format.answer.Specimens.VALUE;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +29,9 @@ public final class CallFormat {
   private static final String OBJECT =
       "{\"name\": \"" + TOOL + "\", \"arguments\": " + SPECIMEN.arguments() + "}";
   private static final String TAGGED =
-      String.format(
-          Locale.ROOT,
+      Texts.format(
           "<function=%s><parameter=%s>%s</parameter><parameter=%s>%s</parameter></function>",
-          TOOL,
-          KEY,
-          VALUE,
-          NUMBER_KEY,
-          NUMBER);
+          TOOL, KEY, VALUE, NUMBER_KEY, NUMBER);
 
   /** The forms in which data spells calls out in its messages, the strictest first. */
   public static final List<CallFormat> USUAL =

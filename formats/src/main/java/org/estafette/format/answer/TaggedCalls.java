@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +32,9 @@ record TaggedCalls(Pattern opening, Markup closing, boolean typed) implements Ca
       return Optional.empty();
     }
     String opening =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "\\s*+%s(?<key>[^<>\"]++)(?:(?<text>%s)|%s)",
-            beforeKey.regex(),
-            beforeText.regex(),
-            beforeOther.regex());
+            beforeKey.regex(), beforeText.regex(), beforeOther.regex());
     return Optional.of(
         new TaggedCalls(
             Pattern.compile(opening),

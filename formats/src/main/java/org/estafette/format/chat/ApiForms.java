@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,10 +92,9 @@ final class ApiForms {
       typed.putAll(object("type", other ? part.keySet().iterator().next() : type, "text", text));
       rest.add(typed);
     }
-    if (rest.size() == plain && !Marks.isLearned(part)) {
-      throw new IllegalArgumentException(
-          "marks reasoning or a call as not to be learned (expected marks on text or on messages)");
-    }
+    Require.argument(
+        rest.size() != plain || Marks.isLearned(part),
+        "marks reasoning or a call as not to be learned (expected marks on text or on messages)");
   }
 
   private static Object call(@Nullable Object id, @Nullable Object name, @Nullable Object input) {

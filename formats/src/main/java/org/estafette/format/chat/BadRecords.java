@@ -3,11 +3,11 @@ package org.estafette.format.chat;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 
 /** The records that cannot be trained on, so that a user hears of all of them at once. */
@@ -40,8 +40,7 @@ final class BadRecords {
   private record EmptyField(String file, String field) implements Fault {
     @Override
     public String in(Places places) {
-      return String.format(
-          Locale.ROOT,
+      return Texts.format(
           "%s is empty in %,d %s (expected a value): %s%s",
           VisibleText.of(field),
           places.count,
@@ -103,11 +102,9 @@ final class BadRecords {
     String advice =
         count == 1
             ? "; fix this record, or leave it out"
-            : String.format(
-                Locale.ROOT,
+            : Texts.format(
                 "\n  fix these %,d%s records, or leave them out",
-                more ? count - 1 : count,
-                more ? " and further" : "");
+                more ? count - 1 : count, more ? " and further" : "");
     throw new BadRecordException(file, lines + advice + " with --skip-bad-records");
   }
 
@@ -120,7 +117,7 @@ final class BadRecords {
     List<Notice> lines = new ArrayList<>();
     if (count > 0) {
       lines.add(
-          Notice.caution(String.format(Locale.ROOT, "bad records that are left out: %,d", count))
+          Notice.caution(Texts.format("bad records that are left out: %,d", count))
               .about(Topic.SKIPPED_RECORDS));
     }
     faults.entrySet().stream()

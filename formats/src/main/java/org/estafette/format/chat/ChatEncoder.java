@@ -16,6 +16,7 @@ import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.LocatedTokens;
 import org.estafette.format.tokenizer.jinja.Rendering;
 import org.estafette.format.tokenizer.jinja.Rendering.Span;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the examples of a record: tokens, and which of them count. Thread-safe. */
@@ -208,11 +209,10 @@ final class ChatEncoder {
             (wholes.isEmpty() ? "\"chosen\"" : "\"rejected\"")
                 + " has no message of the assistant after the prompt (expected an answer)");
       }
-      if (!verbatim && answer.stream().anyMatch(ChatEncoder::isMarkedAsBad)) {
-        throw new IllegalArgumentException(
-            "an answer of a preference is marked as not to be learned (expected no mark: all of"
-                + " both answers counts)");
-      }
+      Require.argument(
+          verbatim || !answer.stream().anyMatch(ChatEncoder::isMarkedAsBad),
+          "an answer of a preference is marked as not to be learned (expected no mark: all of"
+              + " both answers counts)");
       List<Turn> turnsOfPrompt = pair.prompt().turns().stream().map(Turn::onlyRead).toList();
       Chat chat = renderer.adapted(pair.prompt().with(turnsOfPrompt).followedBy(answer));
       String whole = renderer.render(chat, false).text();

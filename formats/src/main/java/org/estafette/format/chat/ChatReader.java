@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -17,6 +16,7 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 import org.jspecify.annotations.Nullable;
 
@@ -298,10 +298,9 @@ public final class ChatReader {
             + seen
             + " (expected values in messages, conversations, prompt and completion, instruction"
             + " and output, or chosen and rejected)"
-        : "there is no value in "
-            + fields.label(missing.getFirst())
-            + ", which data.fields names; the record has "
-            + seen;
+        : Texts.format(
+            "there is no value in %s, which data.fields names; the record has %s",
+            fields.label(missing.getFirst()), seen);
   }
 
   /** Why a record does not go with those before it; null if it does. */
@@ -435,10 +434,9 @@ public final class ChatReader {
     if (!unreadContext.isEmpty()) {
       lines.add(
           Notice.caution(
-              "the model does not see the field "
-                  + VisibleText.quoted(unreadContext)
-                  + "; to add it to each prompt, give --fields "
-                  + names.optionWith("input", unreadContext)));
+              Texts.format(
+                  "the model does not see the field %s; to add it to each prompt, give --fields %s",
+                  VisibleText.quoted(unreadContext), names.optionWith("input", unreadContext))));
     }
     if (!restored.isEmpty()) {
       lines.add(
@@ -509,7 +507,7 @@ public final class ChatReader {
 
   private static void count(long count, Notice what, List<Notice> lines) {
     if (count > 0) {
-      lines.add(what.withText(String.format(Locale.ROOT, "%s: %,d", what.text(), count)));
+      lines.add(what.withText(Texts.format("%s: %,d", what.text(), count)));
     }
   }
 }

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Example;
 import org.estafette.format.chat.EncodedRecord.Fate;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 
 /** Counts records by what becomes of them, and their tokens. */
@@ -85,8 +85,7 @@ public final class ChatTally {
   /** A line for each kind of record that is not trained on as it is. */
   public List<Notice> notices() {
     List<Notice> lines = new ArrayList<>();
-    String tooLong =
-        String.format(Locale.ROOT, "the context of %,d tokens (model.context)", context);
+    String tooLong = Texts.format("the context of %,d tokens (model.context)", context);
     add(Fate.CUT, "cut", "to " + tooLong, lines);
     add(Fate.TOO_LONG, "left out", "whose answer begins beyond " + tooLong, lines);
     add(Fate.NOTHING_TO_LEARN, "left out", "with nothing to learn", lines);
@@ -98,14 +97,9 @@ public final class ChatTally {
     if (count(fate) > 0) {
       lines.add(
           Notice.caution(
-                  String.format(
-                      Locale.ROOT,
+                  Texts.format(
                       "%s %,d of %,d examples %s; the first is in %s",
-                      done,
-                      count(fate),
-                      records,
-                      why,
-                      firstPlaces.get(fate)))
+                      done, count(fate), records, why, firstPlaces.get(fate)))
               .about(fate == Fate.CUT ? Topic.GENERAL : Topic.SKIPPED_RECORDS));
     }
   }

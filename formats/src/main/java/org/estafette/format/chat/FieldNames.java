@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.format.Reading;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** What the data calls the fields of a chat: {@code data.fields}. */
@@ -100,11 +101,10 @@ public final class FieldNames {
           || name.isEmpty()
           || given.put(usual, name) != null) {
         throw new IllegalArgumentException(
-            "data.fields = "
-                + option
-                + " (expected pairs such as prompt=question,completion=answer, with each of "
-                + String.join(", ", OF_RECORD)
-                + ", role and content at most once on the left)");
+            Texts.format(
+                "data.fields = %s (expected pairs such as prompt=question,completion=answer, with"
+                    + " each of %s, role and content at most once on the left)",
+                option, String.join(", ", OF_RECORD)));
       }
     }
     for (String usual : Stream.concat(OF_RECORD.stream(), OCCASIONAL.stream()).toList()) {

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.estafette.notice.Texts;
 
 /** Looks through records for the fields that the user has named. */
 public final class FieldSearch {
@@ -37,11 +38,10 @@ public final class FieldSearch {
       return Optional.empty();
     }
     return Optional.of(
-        "--fields names "
-            + VisibleText.listed(unseen)
-            + ", which no record has (expected one of "
-            + VisibleText.listed(seen)
-            + "); correct the name, or leave it out");
+        Texts.format(
+            "--fields names %s, which no record has (expected one of %s); correct the name, or"
+                + " leave it out",
+            VisibleText.listed(unseen), VisibleText.listed(seen)));
   }
 
   public boolean hasAllFields() {

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Example;
 import org.estafette.format.chat.Chat.Turn;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,9 +82,8 @@ public record Question(
       add(record, encoding.examples().getFirst(), prompt, List.of(), List.of(), fields, found);
     } else {
       Chat chat = ChatShape.answered(((ChatRecord.Single) content).chat(), fields);
-      if (chat.turns().size() < 2) {
-        throw new IllegalArgumentException("the prompt is empty (expected a text or messages)");
-      }
+      Require.argument(
+          chat.turns().size() >= 2, "the prompt is empty (expected a text or messages)");
       encoding = ask(record, chat, fields, encoder, found);
     }
     // Without a question nothing counts in the example, so it is left out and reported.

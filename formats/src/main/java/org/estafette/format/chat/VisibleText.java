@@ -1,9 +1,9 @@
 package org.estafette.format.chat;
 
 import java.util.Collection;
-import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.estafette.notice.Texts;
 
 /** Writes text from data files so that it cannot steer a terminal. */
 public final class VisibleText {
@@ -24,7 +24,7 @@ public final class VisibleText {
         default -> {
           boolean reorders = (c >= 0x2028 && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
           if (Character.isISOControl(c) || reorders) {
-            out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
+            out.append(Texts.format("\\u%04x", (int) c));
           } else {
             out.append(c);
           }

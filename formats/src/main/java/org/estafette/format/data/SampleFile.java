@@ -27,6 +27,7 @@ import org.estafette.format.chat.Question;
 import org.estafette.format.data.corpus.TextRequest;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.tokenizer.ChatTokenizer;
+import org.estafette.notice.Require;
 
 /**
  * What a run has made of its text, chats or {@link StoredRows}: the tokens, examples or rows that
@@ -103,9 +104,7 @@ public final class SampleFile {
     return read(
         request,
         in -> {
-          if (in.readByte() != ROWS) {
-            throw new IllegalArgumentException("another kind of data");
-          }
+          Require.argument(in.readByte() == ROWS, "another kind of data");
           Supplier<RowTable> rows =
               () ->
                   new RowTable(

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.format.data.token.TokenFolder;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,9 +122,7 @@ final class SampleInput {
   }
 
   Map<String, @Nullable Object> readMap() {
-    if (readByte() != '{') {
-      throw new IllegalArgumentException("it lacks an object");
-    }
+    Require.argument(readByte() == '{', "it lacks an object");
     return readFields(0);
   }
 
@@ -135,9 +134,7 @@ final class SampleInput {
   }
 
   private @Nullable Object readValue(int depth) {
-    if (depth > MAX_DEPTH) {
-      throw new IllegalArgumentException("a value is nested too deeply");
-    }
+    Require.argument(depth <= MAX_DEPTH, "a value is nested too deeply");
     int type = readByte();
     return switch (type) {
       case '0' -> null;

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -21,6 +20,7 @@ import org.estafette.kernel.WeightQuantizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,8 +189,7 @@ final class Contents {
         tensors.stream().filter(t -> t.type() == GgufType.F16 && t.type() != type).toList();
     if (!left.isEmpty()) {
       cautions.accept(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s needs rows of a multiple of %d numbers, so %s, with %d, is in f16%s",
               type,
               WeightQuantizer.BLOCK,

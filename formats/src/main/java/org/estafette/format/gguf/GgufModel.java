@@ -16,6 +16,7 @@ import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.ModelTerms;
 import org.estafette.format.model.TransformersFiles;
 import org.estafette.format.safetensors.SafetensorsWriter.Sink;
+import org.estafette.notice.Texts;
 
 /**
  * A model as a GGUF file, with its adapters merged. The weights are read as they are written, one
@@ -76,10 +77,9 @@ public final class GgufModel {
       throw e;
     } catch (IllegalArgumentException e) {
       throw new ModelFileException(
-          folder.path()
-              + " cannot become a GGUF file: "
-              + e.getMessage()
-              + "; export it as a folder instead",
+          Texts.format(
+              "%s cannot become a GGUF file: %s; export it as a folder instead",
+              folder.path(), e.getMessage()),
           e);
     }
   }

@@ -18,6 +18,7 @@ import org.estafette.format.gguf.Vocabulary.Kind;
 import org.estafette.format.tokenizer.ChatTemplates;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.TokenizerDefinition;
+import org.estafette.notice.Require;
 
 /**
  * A tokenizer in the metadata of a GGUF file, with its chat template and stop tokens.
@@ -146,23 +147,20 @@ final class GgufTokenizer {
     });
     all.addAll(new TreeSet<>(tokenizer.stops()));
     all.removeIf(id -> id < 0 || id >= vocabulary.size());
-    if (all.isEmpty()) {
-      throw new IllegalArgumentException(
-          "the tokenizer has no EOS token, so llama.cpp would stop at an ordinary one (expected"
-              + " eos_token in tokenizer_config.json)");
-    }
+    Require.argument(
+        !all.isEmpty(),
+        "the tokenizer has no EOS token, so llama.cpp would stop at an ordinary one (expected"
+            + " eos_token in tokenizer_config.json)");
     return List.copyOf(all);
   }
 
   private void describeStops() {
-    if (stops.size() > STOP_KEYS.size()) {
-      throw new IllegalArgumentException(
-          "the model stops at the tokens "
-              + stops
-              + ", and llama.cpp would write past some of them (expected at most "
-              + STOP_KEYS.size()
-              + " in generation_config.json)");
-    }
+    Require.argument(
+        stops.size() <= STOP_KEYS.size(),
+        "the model stops at the tokens %s, and llama.cpp would write past some of them (expected at"
+            + " most %s in generation_config.json)",
+        stops,
+        STOP_KEYS.size());
     for (int i = 0; i < stops.size(); i++) {
       putId(STOP_KEYS.get(i), stops.get(i));
     }
@@ -172,12 +170,10 @@ final class GgufTokenizer {
    * @param prompt of a chat; empty without a template
    */
   private void describeBeginning(int[] beginning, String prompt, boolean asInChats) {
-    if (beginning.length > 1) {
-      throw new IllegalArgumentException(
-          "the tokenizer puts "
-              + beginning.length
-              + " tokens before a text, and llama.cpp cannot (expected at most one)");
-    }
+    Require.argument(
+        beginning.length <= 1,
+        "the tokenizer puts %s tokens before a text, and llama.cpp cannot (expected at most one)",
+        beginning.length);
     // Without a BOS token llama.cpp would take an ordinary one.
     putId("bos", beginning.length > 0 ? beginning[0] : role("bos_token").orElse(stops.getFirst()));
     role("unk_token").ifPresent(id -> putId("unknown", id));
@@ -252,10 +248,9 @@ final class GgufTokenizer {
   }
 
   private String adapted(String template) {
-    if (template.indexOf(0) >= 0) {
-      throw new IllegalArgumentException(
-          "the chat template contains a zero byte, at which llama.cpp would cut it short");
-    }
+    Require.argument(
+        template.indexOf(0) < 0,
+        "the chat template contains a zero byte, at which llama.cpp would cut it short");
     if (ChatTemplates.joins(template)) {
       // llama.cpp itself adds the BOS token, and the space after it, as it does before any text.
       return ChatTemplates.joining("''", "eos_token");

@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntUnaryOperator;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.SafetensorsWriter.Sink;
+import org.estafette.notice.Texts;
 
 /** Writes the bytes of a GGUF file, version 3, as a stream. The format is ggml's docs/gguf.md. */
 final class GgufWriter {
@@ -183,8 +183,7 @@ final class GgufWriter {
     for (float x : row) {
       if (Float.isNaN(x) || Math.abs(x) > largest) {
         throw new ModelFileException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "the tensor %s holds %s, which %s cannot store (expected a number of at most %.5g);"
                     + " %s",
                 tensor.name(),

@@ -9,6 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.format.gguf.GgufWriter.Rows;
+import org.estafette.notice.Require;
 
 /** Puts Qwen3's mixtures of experts, and the dense models of Qwen3.5, into llama.cpp's terms. */
 final class QwenConversions {
@@ -39,11 +40,10 @@ final class QwenConversions {
 
   static Contents qwen3Moe(ListedConversion model) {
     model.expect("use_sliding_window", "false");
-    if (!model.config.path("norm_topk_prob").asBoolean()) {
-      throw new IllegalArgumentException(
-          "llama.cpp's qwen3moe always normalizes the weights of the chosen experts (expected"
-              + " norm_topk_prob to be true)");
-    }
+    Require.argument(
+        model.config.path("norm_topk_prob").asBoolean(),
+        "llama.cpp's qwen3moe always normalizes the weights of the chosen experts (expected"
+            + " norm_topk_prob to be true)");
     Contents out = model.out;
     out.put("rope.dimension_count", model.putHeads(0, 1));
     putRotation(model);
@@ -93,11 +93,10 @@ final class QwenConversions {
     int width = model.length(0, "linear_attn.norm.weight");
     int values = model.length(0, "linear_attn.A_log");
     int keys = config.path("linear_num_key_heads").asInt(16);
-    if (model.length(0, "linear_attn.in_proj_qkv.weight") != (2 * keys + values) * width) {
-      throw new IllegalArgumentException(
-          "llama.cpp's qwen35 has one width for the heads of linear attention (expected"
-              + " linear_key_head_dim to be linear_value_head_dim)");
-    }
+    Require.argument(
+        model.length(0, "linear_attn.in_proj_qkv.weight") == (2 * keys + values) * width,
+        "llama.cpp's qwen35 has one width for the heads of linear attention (expected"
+            + " linear_key_head_dim to be linear_value_head_dim)");
     out.put("ssm.conv_kernel", config.path("linear_conv_kernel_dim").asInt(4));
     out.put("ssm.state_size", width);
     out.put("ssm.group_count", keys);

@@ -3,13 +3,13 @@ package org.estafette.format.gguf;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.format.tokenizer.jinja.Template;
+import org.estafette.notice.Texts;
 
 /** A chat whose parts are marks, which shows what a template writes between them. */
 final class SampleChat {
@@ -141,7 +141,7 @@ final class SampleChat {
 
   /** Mistral's templates want nine letters and digits. */
   private String id() {
-    return String.format(Locale.ROOT, "%sId%04d", MARK, items.size());
+    return Texts.format("%sId%04d", MARK, items.size());
   }
 
   private static Map<String, Object> tool(String name) {

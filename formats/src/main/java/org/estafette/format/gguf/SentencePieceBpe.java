@@ -3,12 +3,12 @@ package org.estafette.format.gguf;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.estafette.format.gguf.Vocabulary.Kind;
+import org.estafette.notice.Texts;
 
 /**
  * Describes a BPE in the manner of SentencePiece to llama.cpp: ▁ stands for a space, and characters
@@ -121,7 +121,7 @@ final class SentencePieceBpe {
     vocabulary.id("\0").ifPresent(vocabulary::disuse);
     IntStream.range(0, 256)
         .forEach(b -> {
-          String name = String.format(Locale.ROOT, "<0x%02X>", b);
+          String name = Texts.format("<0x%02X>", b);
           OptionalInt id = vocabulary.id(name);
           if (id.isPresent()) {
             mark(vocabulary, id.getAsInt(), Kind.BYTE);

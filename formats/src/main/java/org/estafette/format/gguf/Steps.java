@@ -3,6 +3,7 @@ package org.estafette.format.gguf;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.notice.Texts;
 
 /** The steps of a part of a tokenizer.json, which has none, one or a sequence of them. */
 final class Steps {
@@ -33,12 +34,8 @@ final class Steps {
   static IllegalArgumentException unknown(String part, Object seen, String expected) {
     String text = seen.toString();
     return new IllegalArgumentException(
-        "tokenizer.json has the "
-            + part
-            + " "
-            + (text.length() > 500 ? text.substring(0, 500) + "…" : text)
-            + ", so llama.cpp would find other tokens (expected "
-            + expected
-            + ")");
+        Texts.format(
+            "tokenizer.json has the %s %s, so llama.cpp would find other tokens (expected %s)",
+            part, text.length() > 500 ? text.substring(0, 500) + "…" : text, expected));
   }
 }

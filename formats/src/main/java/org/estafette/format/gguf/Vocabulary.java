@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
+import org.estafette.notice.Require;
 
 /** The tokens of a BPE tokenizer as llama.cpp lists them: one for each row of the token table. */
 final class Vocabulary {
@@ -68,15 +68,12 @@ final class Vocabulary {
   }
 
   private void add(int id, String text, Kind kind) {
-    if (id >= texts.length) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "the tokenizer has a token number %d (expected fewer than the model's vocab_size of"
-                  + " %d)",
-              id,
-              texts.length));
-    }
+    Require.argument(
+        id < texts.length,
+        "the tokenizer has a token number %d (expected fewer than the model's vocab_size of"
+            + " %d)",
+        id,
+        texts.length);
     set(id, text, kind);
   }
 

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import org.estafette.cache.Sizes;
 import org.estafette.format.ModelFileException;
@@ -17,6 +16,7 @@ import org.estafette.format.download.Transfer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.ProgressPrinter;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Flock;
 
 /** Brings files of one commit into the cache. A file appears there only with the right hash. */
@@ -59,23 +59,17 @@ final class Downloader {
       }
     } catch (TransferException e) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s: %s could not be downloaded (%s); the same command continues the download",
-              pinned.repository(),
-              current,
-              e.getMessage()),
+              pinned.repository(), current, e.getMessage()),
           e);
     } catch (ModelFileException e) {
       throw e;
     } catch (IOException e) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s could not be stored in %s (%s); HF_HUB_CACHE can name another folder",
-              current,
-              cache,
-              e),
+              current, cache, e),
           e);
     } finally {
       progress.clear();
@@ -92,8 +86,7 @@ final class Downloader {
       if (file.size() > MAX_HTTP_BYTES) {
         progress.line(
             Notice.note(
-                String.format(
-                    Locale.ROOT,
+                Texts.format(
                     "%s has more than 50 GB, and the Hub serves such files only with Xet, which"
                         + " Estafette lacks; if the download fails, Python's `hf download` can"
                         + " fetch it into the same cache",
@@ -104,20 +97,15 @@ final class Downloader {
     // Some network file systems report no size at all.
     if (free > 0 && bytes > free) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s needs %s, but the disk of %s has %s free; make room, or name another folder in"
                   + " HF_HUB_CACHE",
-              pinned.repository(),
-              Sizes.bytes(bytes),
-              cache,
-              Sizes.bytes(free)));
+              pinned.repository(), Sizes.bytes(bytes), cache, Sizes.bytes(free)));
     }
     progress.line(
         Notice.of(
             Label.DOWNLOAD,
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s: %s%s, %s",
                 pinned.repository(),
                 missing.getLast().name(),
@@ -146,14 +134,10 @@ final class Downloader {
     }
     if (!hash.equals(file.tag())) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s: %s arrived damaged twice, with the hash %s (expected %s); check the proxy or"
                   + " mirror, if you use one",
-              pinned.repository(),
-              file.name(),
-              hash,
-              file.tag()));
+              pinned.repository(), file.name(), hash, file.tag()));
     }
   }
 

@@ -5,7 +5,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +16,7 @@ import org.estafette.format.hub.Snapshot.NotCachedException;
 import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.notice.Notice;
 import org.estafette.notice.ProgressPrinter;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -268,12 +268,9 @@ public final class Hub {
     String commit = cache.commit(name);
     if (commit == null) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s: there is no such folder, the cache %s has no such model, and %s",
-              name,
-              settings.cache(),
-              reason));
+              name, settings.cache(), reason));
     }
     try {
       return select(new Snapshot(name.at(commit), cache, NO_SOURCE), selection);

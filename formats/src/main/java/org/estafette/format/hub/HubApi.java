@@ -10,7 +10,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +21,7 @@ import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubHttp.Answer;
 import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** What the Hub is asked about a model, and what its refusals mean. */
@@ -312,13 +312,10 @@ final class HubApi implements AutoCloseable {
             String size = linked.isEmpty() ? answer.header("Content-Length") : linked;
             if (!RemoteFile.isTag(tag) || !size.matches("[0-9]{1,16}")) {
               throw new ModelFileException(
-                  String.format(
-                      Locale.ROOT,
+                  Texts.format(
                       "%s: %s gives no hash or no size of %s, so it could not be checked (expected"
                           + " the Hub's ETag and Content-Length)",
-                      pinned,
-                      http().endpoint(),
-                      file));
+                      pinned, http().endpoint(), file));
             }
             return new RemoteFile(file, tag, Long.parseLong(size));
           }
@@ -366,10 +363,9 @@ final class HubApi implements AutoCloseable {
     return !answer.address().equals(address(pinned, file))
             && answer.header("X-Error-Code").isEmpty()
         ? new TransferException(
-            "the host that stores it, "
-                + HubHttp.host(answer.address())
-                + ", answers "
-                + answer.status(),
+            Texts.format(
+                "the host that stores it, %s, answers %s",
+                HubHttp.host(answer.address()), answer.status()),
             Reach.STORAGE,
             Duration.ZERO,
             null)
@@ -395,19 +391,16 @@ final class HubApi implements AutoCloseable {
       reason = "this model is gated; accept its terms at " + page + ", and " + token;
     } else if (code.equals("RevisionNotFound")) {
       reason =
-          "the model has no revision "
-              + name.revision()
-              + " (expected a branch, tag or commit of "
-              + page
-              + ")";
+          Texts.format(
+              "the model has no revision %s (expected a branch, tag or commit of %s)",
+              name.revision(), page);
     } else if (code.equals("DisabledRepo")) {
       reason = hub + " has disabled this model";
     } else if (!Set.of(401, 403, 404).contains(answer.status())) {
       reason = hub + " answers " + status + (file == null ? "" : " for " + file);
     } else if (file == null) {
       reason =
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "there is no such folder, and %s has no such model%s (status %s); check the spelling,"
                   + " and if the model is private or gated, %s",
               hub,
@@ -418,14 +411,9 @@ final class HubApi implements AutoCloseable {
       reason = hub + " lists " + file + ", but does not have it";
     } else {
       reason =
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s refuses %s (status %s); if the model is gated, accept its terms at %s, and %s",
-              hub,
-              file,
-              status,
-              page,
-              token);
+              hub, file, status, page, token);
     }
     String subject = (file == null ? name : name.repository()) + ": ";
     if (code.equals("RevisionNotFound")) {

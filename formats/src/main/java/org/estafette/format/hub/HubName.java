@@ -5,6 +5,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.estafette.notice.Require;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +37,11 @@ public record HubName(String repository, String revision, boolean dataSet) {
    * @throws IllegalArgumentException if the Hub allows no such name
    */
   public HubName {
-    if (!isRepository(repository) || !isRevision(revision)) {
-      throw new IllegalArgumentException(
-          repository + "@" + revision + " (expected org/name, and a branch, tag or commit)");
-    }
+    Require.argument(
+        isRepository(repository) && isRevision(revision),
+        "%s@%s (expected org/name, and a branch, tag or commit)",
+        repository,
+        revision);
   }
 
   /** The name of a data set that a text spells; null if it spells none. */

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import okhttp3.Credentials;
 import okhttp3.Request;
 import org.estafette.format.ModelFileException;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,8 +74,7 @@ final class Proxies extends ProxySelector {
     URI proxy = parse(given.contains("://") ? given : "http://" + given);
     if (proxy == null) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s_PROXY or ALL_PROXY is %s (expected http://[user:password@]host[:port], or the"
                   + " same with socks5 or socks5h, with special characters in %%XX form)",
               target.getScheme().toUpperCase(Locale.ROOT),

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.estafette.format.ModelFileException;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** The files of one commit, as a folder in the cache that gets those which are asked for. */
@@ -129,10 +130,9 @@ public final class Snapshot {
   private boolean isCached(String file) throws ModelFileException {
     if (!(name.dataSet() ? NESTED : FILE).matcher(file).matches()) {
       throw new ModelFileException(
-          name
-              + " refers to "
-              + file.replaceAll("\\p{Cc}", "?")
-              + " (expected a file in the same folder)");
+          Texts.format(
+              "%s refers to %s (expected a file in the same folder)",
+              name, file.replaceAll("\\p{Cc}", "?")));
     }
     return Files.isRegularFile(folder().resolve(file));
   }

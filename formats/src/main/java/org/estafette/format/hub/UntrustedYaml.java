@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.List;
+import org.estafette.notice.Require;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
@@ -62,10 +63,9 @@ final class UntrustedYaml {
   }
 
   private JsonNode convert(Node node, int depth) {
-    if (depth > MAX_DEPTH) {
-      throw new IllegalArgumentException(
-          "aliases that nest too deeply (expected at most " + MAX_DEPTH + " levels)");
-    }
+    Require.argument(
+        depth <= MAX_DEPTH,
+        "aliases that nest too deeply (expected at most " + MAX_DEPTH + " levels)");
     size += 1 + (node instanceof ScalarNode text ? text.getValue().length() : 0);
     checkSize(size);
     return switch (node) {
@@ -78,9 +78,9 @@ final class UntrustedYaml {
   private JsonNode map(MappingNode node, int depth) {
     // SnakeYAML takes the pattern in [?.csv] for a key.
     Mark start = node.getStartMark();
-    if (node.getFlowStyle() == FlowStyle.FLOW && start.getBuffer()[start.getPointer()] == '?') {
-      throw new IllegalArgumentException("a \"?\" in brackets (expected a pattern in quotes)");
-    }
+    Require.argument(
+        node.getFlowStyle() != FlowStyle.FLOW || start.getBuffer()[start.getPointer()] != '?',
+        "a \"?\" in brackets (expected a pattern in quotes)");
     ObjectNode map = JsonNodeFactory.instance.objectNode();
     for (NodeTuple entry : node.getValue()) {
       String key = convert(entry.getKeyNode(), depth).asText();
@@ -113,10 +113,9 @@ final class UntrustedYaml {
   }
 
   private static void checkSize(int size) {
-    if (size > MAX_SIZE) {
-      throw new IllegalArgumentException(
-          "too much YAML (expected at most " + MAX_SIZE + " characters, with aliases expanded)");
-    }
+    Require.argument(
+        size <= MAX_SIZE,
+        "too much YAML (expected at most " + MAX_SIZE + " characters, with aliases expanded)");
   }
 
   /** The line in which an error begins. */

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,6 +26,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.format.ModelFileException;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 
 /**
@@ -68,8 +68,7 @@ final class BaseCache {
     } catch (IOException e) {
       notices.accept(
           Notice.caution(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "cannot keep the %s base in %s (%s), so each process converts it into its"
                       + " own memory; set %s to a folder with room for %s",
                   conversion.format(),

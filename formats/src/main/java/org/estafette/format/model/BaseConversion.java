@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -20,6 +19,7 @@ import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /** Converts tensors to other formats, a few megabytes at a time, and lays them end to end. */
 final class BaseConversion {
@@ -168,8 +168,7 @@ final class BaseConversion {
         GRAIN);
     if (broken.get() || overflows.get()) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s: %s has %s",
               model,
               e.tensor().name(),

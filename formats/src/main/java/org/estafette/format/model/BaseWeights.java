@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,6 +27,7 @@ import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -260,12 +260,9 @@ public final class BaseWeights {
     if (!left.isEmpty()) {
       notices.accept(
           Notice.caution(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "%s needs rows of a multiple of %d weights, so these stay as stored: %s",
-                  format,
-                  format.block(),
-                  ModelFolder.some(left))));
+                  format, format.block(), ModelFolder.some(left))));
     }
   }
 }

@@ -10,9 +10,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.estafette.notice.Texts;
 
 /**
  * The values of a {@code config.json}. A value that is null counts as missing, as in Python's
@@ -208,8 +208,7 @@ final class ConfigJson {
 
   void expectAbsent(String key, String why) {
     if (has(key)) {
-      throw new UnsupportedValueException(
-          String.format(Locale.ROOT, "it has %s (expected none: %s)", key, why));
+      throw new UnsupportedValueException(Texts.format("it has %s (expected none: %s)", key, why));
     }
   }
 
@@ -224,6 +223,6 @@ final class ConfigJson {
 
   private String describe(String key, String expected) {
     String seen = root.path(key).isMissingNode() ? "missing" : root.path(key).toString();
-    return String.format(Locale.ROOT, "%s=%s (expected %s)", key, seen, expected);
+    return Texts.format("%s=%s (expected %s)", key, seen, expected);
   }
 }

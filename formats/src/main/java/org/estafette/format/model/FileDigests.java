@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import org.estafette.format.GitLfs;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.notice.Texts;
 
 /**
  * Identifies a model and its tokenizer, wherever they are.
@@ -151,8 +151,7 @@ public record FileDigests(Map<String, String> sha256) {
       String digest = seen.sha256.get(name);
       if (digest == null || !digest.equals(sha256.get(name))) {
         throw new ModelFileException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s %s (expected SHA-256 %s): this is not the %s that training began with; give"
                     + " the folder of that one with --base DIR",
                 Files.isDirectory(path) ? path.resolve(name) : path,

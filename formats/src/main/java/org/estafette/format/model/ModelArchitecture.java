@@ -28,6 +28,7 @@ import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -334,14 +335,9 @@ public final class ModelArchitecture {
       int rows = layout().get(table()).shape().getFirst();
       if (tokens != rows) {
         throw new IllegalArgumentException(
-            "the adapter's embedding matrix has "
-                + tokens
-                + " rows (expected "
-                + rows
-                + ", since "
-                + listed.reason()
-                + ")"
-                + AdapterConfig.MERGE);
+            Texts.format(
+                "the adapter's embedding matrix has %s rows (expected %s, since %s)%s",
+                tokens, rows, listed.reason(), AdapterConfig.MERGE));
       }
       return this;
     }

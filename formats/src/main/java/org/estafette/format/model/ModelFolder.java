@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +24,7 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -375,12 +375,10 @@ public record ModelFolder(
   public void checkTokenizer(Path folder) throws IOException {
     if (vocabularyFile(folder) == null && form.vocabulary() != GptConfig.BYTES) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s has no tokenizer (expected tokenizer.json, since the model has %,d tokens); save"
                   + " the model's tokenizer into that folder",
-              folder,
-              form.vocabulary()));
+              folder, form.vocabulary()));
     }
     Path vocabulary = vocabularyFile(folder);
     if (vocabulary != null) {

@@ -7,6 +7,7 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionReader;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
+import org.estafette.notice.Require;
 
 /**
  * {@code model.kind = "pretrained"}: a model whose architecture comes from a config.json and whose
@@ -37,10 +38,9 @@ public final class PretrainedProvider implements ModelProvider {
    */
   public static ModelArchitecture form(OptionReader options) {
     String config = options.get(CONFIG);
-    if (config.isEmpty()) {
-      throw new IllegalArgumentException(
-          "pretrained.config is empty (expected `estafette train --model DIR`, which sets it)");
-    }
+    Require.argument(
+        !config.isEmpty(),
+        "pretrained.config is empty (expected `estafette train --model DIR`, which sets it)");
     return ModelArchitecture.parse(config);
   }
 

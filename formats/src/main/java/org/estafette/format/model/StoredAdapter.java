@@ -23,6 +23,7 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 
 /** A LoRA adapter as Python's peft saves it, matched with its base model. Every tensor is used. */
 public final class StoredAdapter {
@@ -200,14 +201,9 @@ public final class StoredAdapter {
     }
     if (!unused.isEmpty()) {
       throw new ModelFileException(
-          path
-              + ": no use for "
-              + ModelFolder.some(new ArrayList<>(unused))
-              + " (expected only tensors that "
-              + AdapterConfig.NAME
-              + " calls for, in a model like "
-              + base.path()
-              + ")");
+          Texts.format(
+              "%s: no use for %s (expected only tensors that %s calls for, in a model like %s)",
+              path, ModelFolder.some(new ArrayList<>(unused)), AdapterConfig.NAME, base.path()));
     }
   }
 
@@ -317,12 +313,10 @@ public final class StoredAdapter {
     for (LowRank adapter : layout.lowRank()) {
       if (form.isUnadaptable(adapter.matrix())) {
         throw new ModelFileException(
-            path
-                + " adapts "
-                + adapter.module()
-                + " (expected only linear layers that every token passes, and no experts or"
-                + " routers)"
-                + remedy);
+            Texts.format(
+                "%s adapts %s (expected only linear layers that every token passes, and no experts"
+                    + " or routers)%s",
+                path, adapter.module(), remedy));
       }
     }
     try (WeightFiles own = WeightFiles.open(path);
@@ -331,13 +325,10 @@ public final class StoredAdapter {
       for (Map.Entry<String, String> e : frozen.entrySet()) {
         if (!own.hasSameValues(e.getValue(), original, names.apply(e.getKey()))) {
           throw new ModelFileException(
-              path
-                  + ": the frozen tensor "
-                  + e.getValue()
-                  + " differs from that in "
-                  + base.path()
-                  + " (expected the same, or its module in modules_to_save)"
-                  + remedy);
+              Texts.format(
+                  "%s: the frozen tensor %s differs from that in %s (expected the same, or its"
+                      + " module in modules_to_save)%s",
+                  path, e.getValue(), base.path(), remedy));
         }
       }
     }

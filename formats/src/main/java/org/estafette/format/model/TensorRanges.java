@@ -7,13 +7,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * The names and shapes of a model's tensors in few words, such as {@code
@@ -81,9 +82,7 @@ final class TensorRanges {
   static ObjectNode write(SortedMap<String, List<Integer>> shapes) {
     List<Entry> entries = new ArrayList<>();
     shapes.forEach((name, shape) -> {
-      if (name.contains("{")) {
-        throw new IllegalArgumentException("a tensor is named " + name + " (expected no braces)");
-      }
+      Require.argument(!name.contains("{"), "a tensor is named %s (expected no braces)", name);
       entries.add(new Entry(parts(name), shape));
     });
     List<Entry> merged = entries;
@@ -146,13 +145,9 @@ final class TensorRanges {
           || sizes.size() > MAX_AXES
           || sizes.valueStream().anyMatch(n -> !n.isInt() || n.intValue() < 1)) {
         throw new IllegalArgumentException(
-            "tensor "
-                + e.getKey()
-                + " has the shape "
-                + sizes
-                + " (expected a list of at most "
-                + MAX_AXES
-                + " sizes)");
+            Texts.format(
+                "tensor %s has the shape %s (expected a list of at most %s sizes)",
+                e.getKey(), sizes, MAX_AXES));
       }
       room = expand(e.getKey(), sizes.valueStream().map(JsonNode::intValue).toList(), shapes, room);
     }
@@ -163,18 +158,15 @@ final class TensorRanges {
 
   private static void checkName(String name) {
     long ranges = name.chars().filter(c -> c == '{').count();
-    if (name.length() > MAX_NAME || ranges > MAX_RANGES) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "the name of tensor %.80s has %d characters and %d ranges (expected at most %d and"
-                  + " %d)",
-              name,
-              name.length(),
-              ranges,
-              MAX_NAME,
-              MAX_RANGES));
-    }
+    Require.argument(
+        name.length() <= MAX_NAME && ranges <= MAX_RANGES,
+        "the name of tensor %.80s has %d characters and %d ranges (expected at most %d and"
+            + " %d)",
+        name,
+        name.length(),
+        ranges,
+        MAX_NAME,
+        MAX_RANGES);
   }
 
   /**

@@ -2,6 +2,8 @@ package org.estafette.format.model;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /** Refuses the models that no engine can train, from their config.json alone. */
 final class Trainability {
@@ -35,10 +37,11 @@ final class Trainability {
 
   private static void checkCausal(ConfigJson c, boolean builtIn) {
     String type = c.string("model_type", "");
-    if (c.isSet("is_encoder_decoder")) {
-      throw new IllegalArgumentException(
-          type + " is an encoder-decoder (expected a causal language model)" + INSTEAD);
-    }
+    Require.argument(
+        !c.isSet("is_encoder_decoder"),
+        "%s is an encoder-decoder (expected a causal language model)%s",
+        type,
+        INSTEAD);
     for (ConfigJson each : List.of(c, c.section("text_config"))) {
       String both = each.string("use_bidirectional_attention", "");
       if (!each.flag("is_causal", true) || both.equals("true") || both.equals("all")) {
@@ -58,20 +61,17 @@ final class Trainability {
               || c.section("auto_map").string("AutoModelForCausalLM", "").endsWith("." + name);
       if (!causal) {
         throw new IllegalArgumentException(
-            "architectures names "
-                + name
-                + ", which does not predict the next token (expected a causal language model,"
-                + " such as LlamaForCausalLM)"
-                + INSTEAD);
+            Texts.format(
+                "architectures names %s, which does not predict the next token (expected a causal"
+                    + " language model, such as LlamaForCausalLM)%s",
+                name, INSTEAD));
       }
     }
-    if (classes.isEmpty() && !builtIn && usual.isEmpty() && !c.isSet("auto_map")) {
-      throw new IllegalArgumentException(
-          "model_type="
-              + type
-              + " without architectures (expected a causal language model)"
-              + INSTEAD);
-    }
+    Require.argument(
+        !classes.isEmpty() || builtIn || !usual.isEmpty() || c.isSet("auto_map"),
+        "model_type=%s without architectures (expected a causal language model)%s",
+        type,
+        INSTEAD);
   }
 
   private static void checkUnquantized(ConfigJson c) {

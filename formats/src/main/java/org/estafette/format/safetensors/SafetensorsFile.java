@@ -22,6 +22,8 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,10 +72,9 @@ public final class SafetensorsFile implements AutoCloseable {
       long size = channel.size();
       if (size < SafetensorsHeader.LENGTH_BYTES + 2) {
         throw new ModelFileException(
-            path
-                + ", offset "
-                + size
-                + ": unexpected end of file (expected a header of at least 10 bytes)");
+            Texts.format(
+                "%s, offset %s: unexpected end of file (expected a header of at least 10 bytes)",
+                path, size));
       }
       MemorySegment bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, size, arena);
       int length = SafetensorsHeader.checkLength(path.toString(), bytes.get(LONG, 0), size);
@@ -112,16 +113,12 @@ public final class SafetensorsFile implements AutoCloseable {
   }
 
   static void checkLength(Layout layout, FlatVector vector) {
-    if (vector.length() != layout.length()) {
-      throw new IllegalArgumentException(
-          "vector: length="
-              + vector.length()
-              + " (expected "
-              + layout.length()
-              + ", "
-              + layout
-              + ")");
-    }
+    Require.argument(
+        vector.length() == layout.length(),
+        "vector: length=%s (expected %s, %s)",
+        vector.length(),
+        layout.length(),
+        layout);
   }
 
   /**
@@ -148,14 +145,9 @@ public final class SafetensorsFile implements AutoCloseable {
     boolean fits = tensor.shape().equals(spec.shape().stream().map(Integer::longValue).toList());
     if (!fits || !tensor.dtype().isFloating()) {
       throw new ModelFileException(
-          where(tensor)
-              + ": "
-              + tensor.dtype()
-              + " of shape "
-              + tensor.shape()
-              + " (expected F32, F16, BF16 or F64 of shape "
-              + spec.shape()
-              + ")");
+          Texts.format(
+              "%s: %s of shape %s (expected F32, F16, BF16 or F64 of shape %s)",
+              where(tensor), tensor.dtype(), tensor.shape(), spec.shape()));
     }
   }
 

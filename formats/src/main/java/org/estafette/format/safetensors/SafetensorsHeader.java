@@ -19,6 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.estafette.format.ModelFileException;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * The header of a safetensors file: its length (8 bytes, little endian), then JSON with each
@@ -62,10 +64,8 @@ public final class SafetensorsHeader {
     }
     byte[] json = root.toString().getBytes(StandardCharsets.UTF_8);
     int padded = (json.length + 7) / 8 * 8;
-    if (padded > MAX_BYTES) {
-      throw new IllegalArgumentException(
-          "header of " + padded + " bytes (expected at most " + MAX_BYTES + ")");
-    }
+    Require.argument(
+        padded <= MAX_BYTES, "header of %s bytes (expected at most %s)", padded, MAX_BYTES);
     byte[] header = new byte[LENGTH_BYTES + padded];
     Arrays.fill(header, (byte) ' ');
     ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).putLong(padded);
@@ -77,14 +77,12 @@ public final class SafetensorsHeader {
   static int checkLength(String file, long headerBytes, long fileBytes) throws ModelFileException {
     if (headerBytes < 2 || headerBytes > MAX_BYTES || headerBytes > fileBytes - LENGTH_BYTES) {
       throw new ModelFileException(
-          file
-              + ", offset 0: header length="
-              + Long.toUnsignedString(headerBytes)
-              + " (expected 2 to "
-              + Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES)
-              + ": the file has "
-              + fileBytes
-              + " bytes)");
+          Texts.format(
+              "%s, offset 0: header length=%s (expected 2 to %s: the file has %s bytes)",
+              file,
+              Long.toUnsignedString(headerBytes),
+              Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES),
+              fileBytes));
     }
     return (int) headerBytes;
   }
@@ -128,14 +126,9 @@ public final class SafetensorsHeader {
     }
     if (end != fileBytes) {
       throw new ModelFileException(
-          file
-              + ", offset "
-              + end
-              + ": the file has "
-              + fileBytes
-              + " bytes (expected to end with its last tensor at "
-              + end
-              + ")");
+          Texts.format(
+              "%s, offset %s: the file has %s bytes (expected to end with its last tensor at %s)",
+              file, end, fileBytes, end));
     }
     return byName;
   }
@@ -153,11 +146,9 @@ public final class SafetensorsHeader {
     } catch (JsonProcessingException e) {
       long at = e.getLocation() == null ? 0 : Math.max(0, e.getLocation().getCharOffset());
       throw new ModelFileException(
-          file
-              + ", offset "
-              + (8 + at)
-              + ": the header is not valid JSON: "
-              + e.getOriginalMessage(),
+          Texts.format(
+              "%s, offset %s: the header is not valid JSON: %s",
+              file, 8 + at, e.getOriginalMessage()),
           e);
     }
   }
@@ -198,12 +189,9 @@ public final class SafetensorsHeader {
     long end = offsets.get(1);
     if (begin > end || end > fileBytes - start) {
       throw new ModelFileException(
-          where
-              + ": data_offsets="
-              + offsets
-              + " (expected begin <= end <= "
-              + (fileBytes - start)
-              + ", the bytes of data in the file)");
+          Texts.format(
+              "%s: data_offsets=%s (expected begin <= end <= %s, the bytes of data in the file)",
+              where, offsets, fileBytes - start));
     }
     long bytes = dtype.bytes();
     try {

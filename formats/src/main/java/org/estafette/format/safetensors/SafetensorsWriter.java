@@ -21,6 +21,7 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Require;
 
 /**
  * Writes tensors to a safetensors file as a stream. Vectors are not copied: they must not change
@@ -121,10 +122,11 @@ public final class SafetensorsWriter {
   }
 
   private void add(String name, Dtype dtype, List<Long> shape, long bytes, Data data) {
-    if (name.equals(SafetensorsHeader.METADATA) || !names.add(name)) {
-      throw new IllegalArgumentException(
-          "tensor " + name + ": the name is taken (expected one not in " + names + ")");
-    }
+    Require.argument(
+        !name.equals(SafetensorsHeader.METADATA) && names.add(name),
+        "tensor %s: the name is taken (expected one not in %s)",
+        name,
+        names);
     sources.add(new Source(name, dtype, shape, bytes, data));
   }
 

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,6 +19,7 @@ import org.estafette.format.ModelFileException;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 import org.estafette.topology.NameSuggestion;
 
 /**
@@ -96,12 +96,9 @@ public final class WeightFiles implements AutoCloseable {
       String name = entry.getValue().asText();
       if (!isFileName(name)) {
         throw new ModelFileException(
-            index
-                + ": tensor "
-                + entry.getKey()
-                + " is in "
-                + name
-                + " (expected a file in the same folder)");
+            Texts.format(
+                "%s: tensor %s is in %s (expected a file in the same folder)",
+                index, entry.getKey(), name));
       }
       SafetensorsFile file = opened.get(name);
       if (file == null) {
@@ -141,13 +138,10 @@ public final class WeightFiles implements AutoCloseable {
     }
     pickles.sort(Comparator.naturalOrder());
     return new ModelFileException(
-        String.format(
-                Locale.ROOT,
+        Texts.format(
                 "%s has its weights in %s: a pickle, which can execute arbitrary code when loaded"
                     + " (expected %s).",
-                folder,
-                pickles.getFirst(),
-                MODEL)
+                folder, pickles.getFirst(), MODEL)
             + " If you trust it, convert it with Python's transformers:\n"
             + "  python3 -c 'import sys, transformers as t; d = sys.argv[1];"
             + " t.AutoModelForCausalLM.from_pretrained(d, torch_dtype=\"auto\")"
@@ -223,8 +217,7 @@ public final class WeightFiles implements AutoCloseable {
     SafetensorsFile file = byTensor.get(tensor);
     if (file == null) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s: no tensor %s (expected it among its %d tensors, such as %s)",
               folder,
               tensor,

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.estafette.notice.Texts;
 
 /**
  * The tokens that are matched in a text before it is split. Transformers gathers them from all of a
@@ -60,12 +61,9 @@ final class AddedTokens {
       return Integer.parseInt(key);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          TokenizerSettings.CONFIG
-              + " is damaged: "
-              + TokenizerSettings.ADDED
-              + " has the key "
-              + key
-              + " (expected a token's number)",
+          Texts.format(
+              "%s is damaged: %s has the key %s (expected a token's number)",
+              TokenizerSettings.CONFIG, TokenizerSettings.ADDED, key),
           e);
     }
   }

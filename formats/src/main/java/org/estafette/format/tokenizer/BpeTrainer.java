@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.estafette.algorithm.tokenizer.ByteLevel;
 import org.estafette.format.IndentedJson;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,10 +91,8 @@ public final class BpeTrainer {
    * @throws IllegalArgumentException if the size is too small
    */
   public static Map<String, byte[]> train(WordCounts text, int size) {
-    if (size <= BYTES + 1) {
-      throw new IllegalArgumentException(
-          "size=" + size + " (expected more than 257: 256 bytes and the EOS token)");
-    }
+    Require.argument(
+        size > BYTES + 1, "size=%s (expected more than 257: 256 bytes and the EOS token)", size);
     BpeTrainer trainer = new BpeTrainer(text.counts());
     while (trainer.tokens.size() < size - 1 && trainer.merge()) {}
     return trainer.files();

@@ -18,6 +18,7 @@ import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.format.tokenizer.jinja.Function;
 import org.estafette.format.tokenizer.jinja.Rendering;
 import org.estafette.format.tokenizer.jinja.Template;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /** Writes conversations in the form that a model was trained with. */
@@ -81,14 +82,11 @@ final class ChatTemplate {
   private void define(String name, String parameter, UnaryOperator<String> body) {
     Function function =
         (arguments, named) -> {
-          if (arguments.isEmpty() && !named.containsKey(parameter)) {
-            throw new IllegalArgumentException(
-                "the template calls "
-                    + name
-                    + " without an argument (expected a "
-                    + parameter
-                    + ")");
-          }
+          Require.argument(
+              !arguments.isEmpty() || named.containsKey(parameter),
+              "the template calls %s without an argument (expected a %s)",
+              name,
+              parameter);
           return body.apply(
               String.valueOf(arguments.isEmpty() ? named.get(parameter) : arguments.getFirst()));
         };

@@ -22,6 +22,7 @@ import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.tokenizer.jinja.Rendering;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /** A tokenizer with the chat template that a run trains with. Thread-safe. */
@@ -104,10 +105,10 @@ public final class ChatTokenizer {
    *     format that has none
    */
   public ChatTokenizer(Tokenizer original, String given, LocalDate date) {
-    if (!original.files().containsKey(TokenizerJson.NAME)) {
-      throw new IllegalArgumentException(
-          "chats with the tokenizer " + original + " (expected one that has a tokenizer.json)");
-    }
+    Require.argument(
+        original.files().containsKey(TokenizerJson.NAME),
+        "chats with the tokenizer %s (expected one that has a tokenizer.json)",
+        original);
     this.original = original;
     this.tokenizer =
         original instanceof HuggingFaceTokenizer same

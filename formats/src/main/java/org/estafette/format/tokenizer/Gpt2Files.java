@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
+import org.estafette.notice.Require;
 
 /** Converts GPT-2's legacy files to a {@code tokenizer.json}. */
 final class Gpt2Files {
@@ -26,13 +27,11 @@ final class Gpt2Files {
   static byte[] json(Map<String, byte[]> files) {
     TokenizerSettings settings = new TokenizerSettings(files);
     String type = settings.text("tokenizer_class");
-    if (!type.matches("|GPT2Tokenizer(Fast)?")) {
-      throw new IllegalArgumentException(
-          "vocab.json and merges.txt are supported for GPT-2 only, but these belong to a "
-              + type
-              + "; "
-              + HuggingFaceProvider.CONVERSION);
-    }
+    Require.argument(
+        type.matches("|GPT2Tokenizer(Fast)?"),
+        "vocab.json and merges.txt are supported for GPT-2 only, but these belong to a %s; %s",
+        type,
+        HuggingFaceProvider.CONVERSION);
     try {
       JsonNode vocabulary = JSON.readTree(files.get("vocab.json"));
       ArrayNode merges = JSON.createArrayNode();

@@ -9,6 +9,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.TokenizerProvider;
+import org.estafette.notice.Texts;
 
 /** Tokenizers as Hugging Face's libraries save them. */
 @AutoService(TokenizerProvider.class)
@@ -69,9 +70,8 @@ public final class HuggingFaceProvider implements TokenizerProvider {
       return Gpt2Files.json(files);
     }
     throw new IllegalArgumentException(
-        "there is only "
-            + String.join(", ", new TreeMap<>(files).keySet())
-            + " (expected tokenizer.json, or GPT-2's vocab.json with merges.txt); "
-            + CONVERSION);
+        Texts.format(
+            "there is only %s (expected tokenizer.json, or GPT-2's vocab.json with merges.txt); %s",
+            String.join(", ", new TreeMap<>(files).keySet()), CONVERSION));
   }
 }

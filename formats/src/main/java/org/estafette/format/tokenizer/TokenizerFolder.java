@@ -14,6 +14,7 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.TokenizerProvider;
 import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.estafette.format.Reading;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Folders;
 import org.jspecify.annotations.Nullable;
 
@@ -154,12 +155,9 @@ public final class TokenizerFolder {
     long size = Files.size(file);
     if (size > MAX_FILE_BYTES) {
       throw new IOException(
-          file
-              + " has "
-              + size
-              + " bytes (expected at most "
-              + MAX_FILE_BYTES
-              + " in a tokenizer's file)");
+          Texts.format(
+              "%s has %s bytes (expected at most %s in a tokenizer's file)",
+              file, size, MAX_FILE_BYTES));
     }
     return Files.readAllBytes(file);
   }

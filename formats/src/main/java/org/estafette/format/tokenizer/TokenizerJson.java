@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
 import org.estafette.algorithm.tokenizer.ByteLevel;
+import org.estafette.notice.Require;
 
 /**
  * Properties of a {@code tokenizer.json} that the native library does not expose.
@@ -117,11 +118,10 @@ record TokenizerJson(
     } catch (IOException e) {
       throw damaged(e);
     }
-    if (vocabulary.size == 0) {
-      throw new IllegalArgumentException(
-          "tokenizer.json has no vocabulary (expected model.vocab, as Hugging Face's tokenizers"
-              + " write it)");
-    }
+    Require.argument(
+        vocabulary.size != 0,
+        "tokenizer.json has no vocabulary (expected model.vocab, as Hugging Face's tokenizers"
+            + " write it)");
     int size = special.values().stream().mapToInt(n -> n + 1).reduce(vocabulary.size, Math::max);
     return new TokenizerJson(
         size,

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /** The tokenizer settings in a model's folder other than {@code tokenizer.json}. */
@@ -62,14 +63,12 @@ final class TokenizerSettings {
    * @throws IllegalArgumentException if this setting, which would change the tokens, is on
    */
   void refuse(String name) {
-    if (Boolean.TRUE.equals(flag(name))) {
-      throw new IllegalArgumentException(
-          CONFIG
-              + " has "
-              + name
-              + " = true, which is not supported (expected false); remove it to have special"
-              + " tokens recognized wherever a text spells them");
-    }
+    Require.argument(
+        !Boolean.TRUE.equals(flag(name)),
+        "%s has %s = true, which is not supported (expected false); remove it to have special"
+            + " tokens recognized wherever a text spells them",
+        CONFIG,
+        name);
   }
 
   /** A boolean setting; null if absent. */

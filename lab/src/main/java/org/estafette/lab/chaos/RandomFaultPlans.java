@@ -6,6 +6,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultPlan;
+import org.estafette.notice.Require;
 
 /**
  * Generates the fault plans of simulated chaos runs; a pure function of the seed.
@@ -21,16 +22,12 @@ record RandomFaultPlans(
   private static final int KINDS = 9;
 
   public RandomFaultPlans {
-    if (workers < 1 || !(seconds > 0 && meanBetween > 0)) {
-      throw new IllegalArgumentException(
-          "workers="
-              + workers
-              + ", seconds="
-              + seconds
-              + ", meanBetween="
-              + meanBetween
-              + " (expected >= 1, > 0, > 0)");
-    }
+    Require.argument(
+        workers >= 1 && seconds > 0 && meanBetween > 0,
+        "workers=%s, seconds=%s, meanBetween=%s (expected >= 1, > 0, > 0)",
+        workers,
+        seconds,
+        meanBetween);
   }
 
   public FaultPlan plan(long seed) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import org.estafette.lab.chaos.BadWorkerCase;
 import org.estafette.lab.chaos.BadWorkerRun;
 import org.estafette.lab.chaos.BadWorkerRun.Ending;
+import org.estafette.notice.Texts;
 
 /** Adds up how the runs with a bad worker have ended, by workers, onset and factor. */
 final class BadWorkerTable {
@@ -41,7 +42,7 @@ final class BadWorkerTable {
     }
     return (Double.isNaN(result.lossRatio())
             ? "did not finish"
-            : String.format(Locale.ROOT, "%.3g times the loss", result.lossRatio()))
+            : Texts.format("%.3g times the loss", result.lossRatio()))
         + ", and the bad worker is not doubted in time";
   }
 

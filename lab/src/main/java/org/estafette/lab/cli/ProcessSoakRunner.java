@@ -15,6 +15,7 @@ import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.RunFailedException;
 import org.estafette.lab.soak.ProcessSoak;
 import org.estafette.lab.soak.SoakVerdict;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -57,14 +58,10 @@ final class ProcessSoakRunner {
     }
     if (!verdict.good()) {
       throw new RunFailedException(
-          verdict.failures().size()
-              + " checks failed, see above; `estafette soak --minutes "
-              + minutes
-              + " --mean-between "
-              + meanBetween
-              + " --seed "
-              + seed
-              + "` repeats the test, apart from process timing");
+          Texts.format(
+              "%s checks failed, see above; `estafette soak --minutes %s --mean-between %s --seed"
+                  + " %s` repeats the test, apart from process timing",
+              verdict.failures().size(), minutes, meanBetween, seed));
     }
     return ExitStatus.OK.code();
   }

@@ -15,6 +15,7 @@ import org.estafette.lab.reproduce.LongExperiment;
 import org.estafette.lab.reproduce.MachineSpeedup;
 import org.estafette.lab.reproduce.ResultFolder;
 import org.estafette.lab.reproduce.RewardSpeedup;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -119,8 +120,7 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
                 to.printf(
                     Locale.ROOT, "  %6.1f s  %s%n", (System.nanoTime() - start) * 1e-9, line));
     String how =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "`estafette reproduce %s%s%s%s`",
             experiment.name(),
             (quick ? " --quick" : "") + (data == null ? "" : " --data " + data.getFileName()),

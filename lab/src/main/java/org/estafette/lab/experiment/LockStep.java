@@ -18,6 +18,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
+import org.estafette.notice.Require;
 import org.estafette.simulation.Consensus;
 import org.estafette.simulation.MessageLoss;
 import org.estafette.simulation.MessagesOnly;
@@ -64,10 +65,10 @@ public final class LockStep implements AutoCloseable {
       Work work,
       MessageLoss losses,
       FlatVector start) {
-    if (pace == PeerPlan.Pace.ASYNCHRONOUS) {
-      throw new IllegalArgumentException(
-          "pace=" + pace + " (expected rounds; asynchronous workers need a PeerSimulator)");
-    }
+    Require.argument(
+        pace != PeerPlan.Pace.ASYNCHRONOUS,
+        "pace=%s (expected rounds; asynchronous workers need a PeerSimulator)",
+        pace);
     SortedSet<PeerId> all = new TreeSet<>();
     for (int i = 0; i < methods.size(); i++) {
       all.add(PeerId.worker(i));

@@ -5,7 +5,6 @@ import static org.estafette.lab.experiment.ExperimentResult.text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -16,6 +15,7 @@ import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.lab.quadratic.QuadraticsSpec;
 import org.estafette.lab.quadratic.RandomQuadratics;
+import org.estafette.notice.Texts;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.spectrum.Spectrum;
 
@@ -217,8 +217,7 @@ public final class RelayQuadratics implements Experiment {
         });
     return new Table(
         "rounds-n" + n,
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "Rounds to 1e-6 at the best rate of 2^(k/4), k = −44 … 8, n=%d (RelaySGD: median of"
                 + " five instances)",
             n),

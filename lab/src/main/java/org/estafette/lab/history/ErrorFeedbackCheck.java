@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,6 +29,7 @@ import org.estafette.history.PushId;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Texts;
 
 /**
  * Checks that error feedback loses nothing. At any time, the sum of a worker's pseudo-gradients
@@ -185,15 +185,9 @@ public final class ErrorFeedbackCheck {
               new Violation(
                   Guarantee.MASS_CONSERVED,
                   at,
-                  String.format(
-                      Locale.ROOT,
+                  Texts.format(
                       "worker-%d keeps %g of element %d (expected %g: pushed %g, applied %g)",
-                      slot,
-                      kept[i],
-                      i,
-                      expected,
-                      account.pushed[i],
-                      account.applied[i])));
+                      slot, kept[i], i, expected, account.pushed[i], account.applied[i])));
           return;
         }
       }

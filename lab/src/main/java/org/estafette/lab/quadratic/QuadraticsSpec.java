@@ -1,8 +1,8 @@
 package org.estafette.lab.quadratic;
 
-import java.util.Locale;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
+import org.estafette.notice.Require;
 import org.hipparchus.util.MathArrays;
 
 /**
@@ -33,23 +33,21 @@ public record QuadraticsSpec(
    * @throws IllegalArgumentException if a number is out of its range
    */
   public QuadraticsSpec {
-    if (workers < 1 || dimension < 1) {
-      throw new IllegalArgumentException(
-          "workers=" + workers + ", dimension=" + dimension + " (expected >= 1)");
-    }
+    Require.argument(
+        workers >= 1 && dimension >= 1,
+        "workers=%s, dimension=%s (expected >= 1)",
+        workers,
+        dimension);
     if (!(zeta2 >= 0) || (workers == 1 && zeta2 > 0)) {
       throw new IllegalArgumentException(
           "zeta2=" + zeta2 + " for workers=" + workers + " (expected >= 0, and 0 for one worker)");
     }
-    if (!(mu > 0 && mu <= smoothness && distance >= 0)) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "mu=%s, smoothness=%s, distance=%s (expected 0 < mu <= smoothness, distance >= 0)",
-              mu,
-              smoothness,
-              distance));
-    }
+    Require.argument(
+        mu > 0 && mu <= smoothness && distance >= 0,
+        "mu=%s, smoothness=%s, distance=%s (expected 0 < mu <= smoothness, distance >= 0)",
+        mu,
+        smoothness,
+        distance);
   }
 
   /** The RelaySGD paper's: d = 10, μ = 0.5, L = 1, r₀ = 1. */

@@ -1,11 +1,12 @@
 package org.estafette.lab.quadratic;
 
 import java.util.Arrays;
-import java.util.Locale;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.hipparchus.linear.ArrayRealVector;
 import org.hipparchus.linear.BlockRealMatrix;
 import org.hipparchus.linear.CholeskyDecomposition;
@@ -66,30 +67,23 @@ public final class RandomQuadratics {
    * @throws IllegalArgumentException if the shapes do not fit, or Σ A_iᵀA_i is singular
    */
   public static RandomQuadratics of(double[][][] a, double[][] b) {
-    if (a.length == 0 || a.length != b.length || a[0].length == 0) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "matrices=%d, vectors=%d (expected equal counts, at least one, and at least one row)",
-              a.length,
-              b.length));
-    }
+    Require.argument(
+        a.length != 0 && a.length == b.length && a[0].length != 0,
+        "matrices=%d, vectors=%d (expected equal counts, at least one, and at least one row)",
+        a.length,
+        b.length);
     int d = a[0][0].length;
     for (int i = 0; i < a.length; i++) {
       if (a[i].length != b[i].length) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "worker %d: rows of A=%d, length of b=%d (expected equal)",
-                i,
-                a[i].length,
-                b[i].length));
+                i, a[i].length, b[i].length));
       }
       for (double[] row : a[i]) {
         if (row.length != d) {
           throw new IllegalArgumentException(
-              String.format(
-                  Locale.ROOT, "worker %d: row of %d columns (expected %d)", i, row.length, d));
+              Texts.format("worker %d: row of %d columns (expected %d)", i, row.length, d));
         }
       }
     }
@@ -197,9 +191,7 @@ public final class RandomQuadratics {
     private final double[] g = new double[dimension];
 
     private Gradients(double sigma, long seed) {
-      if (!(sigma >= 0)) {
-        throw new IllegalArgumentException("sigma=" + sigma + " (expected >= 0)");
-      }
+      Require.argument(sigma >= 0, "sigma=%s (expected >= 0)", sigma);
       this.scale = sigma / Math.sqrt(dimension);
       this.key = CounterRandom.key(seed, 0x9E01);
     }

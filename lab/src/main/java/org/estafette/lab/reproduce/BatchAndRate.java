@@ -3,12 +3,12 @@ package org.estafette.lab.reproduce;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import org.estafette.notice.Texts;
 
 /**
  * A batch and a learning rate for one optimizer, and the search for the best of them.
@@ -78,6 +78,6 @@ record BatchAndRate(int batch, int level) {
 
   @Override
   public String toString() {
-    return String.format(Locale.ROOT, "%d sequences at a rate of %.2g", batch, rate());
+    return Texts.format("%d sequences at a rate of %.2g", batch, rate());
   }
 }

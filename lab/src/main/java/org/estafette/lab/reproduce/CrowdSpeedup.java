@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
@@ -19,6 +18,7 @@ import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
+import org.estafette.notice.Texts;
 
 /**
  * The speedup of up to 256 unequal machines: the time that the fastest needs alone for their final
@@ -89,7 +89,7 @@ final class CrowdSpeedup implements Experiment {
                   .max()
                   .orElseThrow();
           Objects.requireNonNull(speedups.get(row)).add(best);
-          progress.line(String.format(Locale.ROOT, "%s, seed %d: speedup %.2f", row, seed, best));
+          progress.line(Texts.format("%s, seed %d: speedup %.2f", row, seed, best));
         });
       }
     }
@@ -130,12 +130,9 @@ final class CrowdSpeedup implements Experiment {
               VirtualRun::loss);
       best.put(sequences, setting);
       progress.line(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "one machine, %,d sequences: batch %d, rate %.2g",
-              sequences,
-              setting.batch(),
-              setting.rate()));
+              sequences, setting.batch(), setting.rate()));
     }
     return best;
   }
@@ -222,7 +219,7 @@ final class CrowdSpeedup implements Experiment {
                 row.method(),
                 mean(speedups, row),
                 seeds.stream()
-                    .map(s -> String.format(Locale.ROOT, "%.2f", s))
+                    .map(s -> Texts.format("%.2f", s))
                     .collect(Collectors.joining(", ")))));
     return new Table(
         "crowds",

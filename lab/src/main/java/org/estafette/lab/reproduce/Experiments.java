@@ -23,6 +23,7 @@ import org.estafette.lab.experiment.RelayQuadratics;
 import org.estafette.lab.experiment.RelaySpeeds;
 import org.estafette.lab.experiment.model.ModelClaims;
 import org.estafette.lab.experiment.optimizer.OptimizerClaims;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -137,11 +138,8 @@ public final class Experiments {
             .findFirst()
             .orElseThrow(() ->
                 new ConfigException(
-                    "reproduce "
-                        + name
-                        + ": no such experiment (expected one of "
-                        + names()
-                        + ")"));
+                    Texts.format(
+                        "reproduce %s: no such experiment (expected one of %s)", name, names())));
     if (data == null) {
       return entry.experiment();
     }

@@ -1,7 +1,6 @@
 package org.estafette.lab.reproduce;
 
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,6 +11,7 @@ import org.estafette.algorithm.train.Measurement;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.Metric;
@@ -99,6 +99,6 @@ record FineTuneOutcome(double loss, double seconds, long tokens, double ofNodes,
 
   @Override
   public String toString() {
-    return String.format(Locale.ROOT, "loss %.4f, %,d pushes", loss, pushes);
+    return Texts.format("loss %.4f, %,d pushes", loss, pushes);
   }
 }

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import org.estafette.kernel.ComputeThreads;
 import org.estafette.lab.experiment.Experiment.Progress;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.model.BaseSettings;
@@ -143,8 +143,7 @@ final class FineTunes<O> implements AutoCloseable {
    */
   CompletableFuture<O> run(String name, FineTunePlan plan) {
     String label =
-        String.format(
-            Locale.ROOT, "%s, %,d tokens, seed %d: ", name, plan.tokens(), plan.config().seed());
+        Texts.format("%s, %,d tokens, seed %d: ", name, plan.tokens(), plan.config().seed());
     synchronized (runs) {
       return runs.computeIfAbsent(kept.file(plan), file -> begin(label, plan, file));
     }

@@ -3,7 +3,6 @@ package org.estafette.lab.reproduce;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -21,6 +20,7 @@ import org.estafette.kernel.ComputeThreads;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.reproduce.TimeAlone.End;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
@@ -153,9 +153,7 @@ final class LinkRuns implements AutoCloseable {
 
     @Override
     public String toString() {
-      return ofSeeds.stream()
-          .map(s -> String.format(Locale.ROOT, "%.2f", s))
-          .collect(Collectors.joining(", "));
+      return ofSeeds.stream().map(s -> Texts.format("%.2f", s)).collect(Collectors.joining(", "));
     }
   }
 

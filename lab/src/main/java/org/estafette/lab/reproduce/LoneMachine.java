@@ -1,7 +1,6 @@
 package org.estafette.lab.reproduce;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -11,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.function.IntToDoubleFunction;
 import org.estafette.lab.reproduce.TimeAlone.End;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,12 +76,9 @@ final class LoneMachine {
     Map<String, String> all = work.settings(Crowd.equal(1), runs.text, seed, batch, steps * batch);
     all.putAll(setting == null ? Map.of() : setting.alone());
     return runs.start(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "one machine, %s, %,d steps of %s",
-            work,
-            steps,
-            setting == null ? "the defaults" : setting),
+            work, steps, setting == null ? "the defaults" : setting),
         all);
   }
 

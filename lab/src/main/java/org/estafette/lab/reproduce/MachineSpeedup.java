@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,6 +15,7 @@ import org.estafette.Progress;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.run.RunParts;
 import org.jspecify.annotations.Nullable;
@@ -148,8 +148,7 @@ public final class MachineSpeedup implements Experiment {
   }
 
   private static String describe(MachineRow row, int steps, long seed, MachineTrial.Result result) {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%s, %,d steps, seed %d: speedup %s%s; loss %.4f after %,.0f s, alone %.4f after %,.0f s",
         row.title(),
         steps,

@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
@@ -22,6 +21,7 @@ import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.lab.reproduce.MachineTrial.Gain;
 import org.estafette.lab.reproduce.MachineTrial.Result;
 import org.estafette.lab.reproduce.TimeAlone.Limit;
+import org.estafette.notice.Texts;
 
 /** The claims, tables and chart of {@link MachineSpeedup}. */
 final class MachineTable {
@@ -77,7 +77,7 @@ final class MachineTable {
     boolean more = has(gains, Limit.AT_LEAST);
     boolean less = has(gains, Limit.AT_MOST);
     String sign = more && less ? "≈ " : more ? "≥ " : less ? "≤ " : "";
-    return sign + String.format(Locale.ROOT, "%.2f", speedups(gains).getAverage());
+    return sign + Texts.format("%.2f", speedups(gains).getAverage());
   }
 
   static Stream<Claim> claims(Line line) {
@@ -94,12 +94,9 @@ final class MachineTable {
             .max()
             .orElseThrow();
     return Claim.ofGoal(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%s, %,d steps: in no seed more than 1/%s of the time of one machine",
-            line.row().title(),
-            line.steps(),
-            NEVER_LATER),
+            line.row().title(), line.steps(), NEVER_LATER),
         longest <= 1 / NEVER_LATER,
         "at most %.3f of it",
         longest);
@@ -135,12 +132,9 @@ final class MachineTable {
     boolean boundKnown = !line.bounds().isEmpty() && !has(line.bounds(), Limit.AT_LEAST);
     boolean nearBound = boundKnown && speedup >= ofBound * speedups(line.bounds()).getAverage();
     return Claim.ofGoal(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%s, %,d steps: a mean speedup of at least %s",
-            line.row().title(),
-            line.steps(),
-            String.join(", or ", goals)),
+            line.row().title(), line.steps(), String.join(", or ", goals)),
         !has(line.gains(), Limit.AT_MOST) && (speedup >= goal || nearBound),
         "%s, %s",
         mean(line.gains()),
@@ -170,8 +164,7 @@ final class MachineTable {
         .add("note", line -> line.overfits() ? "alone, a shorter run is as good" : "")
         .table(
             "machines",
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "Speedup, %s; losses on %d held-out chats, and virtual seconds",
                 first.size() == 1 ? "one seed" : "means of " + first.size() + " seeds",
                 first.getFirst().plan().heldOut()));

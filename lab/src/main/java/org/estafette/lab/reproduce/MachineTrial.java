@@ -1,10 +1,10 @@
 package org.estafette.lab.reproduce;
 
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.estafette.lab.reproduce.TimeAlone.End;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -138,7 +138,7 @@ final class MachineTrial {
     RunConfig config = usual.config();
     double factor = Math.pow(2, rate / 2.0);
     return runs.run(
-        String.format(Locale.ROOT, "%d batches at %.2f times the rate", batches, factor),
+        Texts.format("%d batches at %.2f times the rate", batches, factor),
         usual.with(
             Map.of(
                 "model.accumulate", String.valueOf(batches * config.model().accumulate()),

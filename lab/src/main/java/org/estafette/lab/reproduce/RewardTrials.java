@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 
 /**
@@ -116,8 +116,7 @@ final class RewardTrials {
 
   private RewardRuns alone(Choice choice, long from, int count) {
     return all(
-        String.format(
-            Locale.ROOT, "one machine, --batch %d --lr %.2g", choice.batch(), choice.rate()),
+        Texts.format("one machine, --batch %d --lr %.2g", choice.batch(), choice.rate()),
         from,
         count,
         seed -> {

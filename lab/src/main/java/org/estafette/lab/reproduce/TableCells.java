@@ -1,6 +1,7 @@
 package org.estafette.lab.reproduce;
 
 import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** Formats the cells of a table. */
 final class TableCells {
@@ -20,7 +21,7 @@ final class TableCells {
     double size = Math.abs(d);
     return size >= 1e-3 && size < 1e5
         ? trimmed(String.format(Locale.ROOT, size >= 100 ? "%.1f" : "%.4f", d))
-        : String.format(Locale.ROOT, "%.2e", d);
+        : Texts.format("%.2e", d);
   }
 
   private static String trimmed(String digits) {

@@ -1,7 +1,6 @@
 package org.estafette.lab.reproduce;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CancellationException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -9,6 +8,7 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.monitor.RunMonitor;
@@ -57,11 +57,9 @@ record TimeToScore(boolean reached, double seconds, double answers) {
       Point before = measure.get();
       if (before.score() >= target) {
         throw new ConfigException(
-            "--target "
-                + target
-                + " (expected more than the untrained model's score of "
-                + before.score()
-                + ")");
+            Texts.format(
+                "--target %s (expected more than the untrained model's score of %s)",
+                target, before.score()));
       }
       while (true) {
         double next = before.answers() + ANSWERS_APART;
@@ -95,11 +93,8 @@ record TimeToScore(boolean reached, double seconds, double answers) {
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%s after %,.0f answers and %,.0f s",
-        reached ? "reached" : "not reached",
-        answers,
-        seconds);
+        reached ? "reached" : "not reached", answers, seconds);
   }
 }

@@ -2,7 +2,6 @@ package org.estafette.lab.reproduce;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -10,6 +9,7 @@ import java.util.concurrent.Future;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.lab.experiment.ExperimentResult.Series;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunMonitor;
@@ -98,6 +98,6 @@ record VirtualRun(
 
   @Override
   public String toString() {
-    return String.format(Locale.ROOT, "loss %.3f after %,.0f s", loss, seconds);
+    return Texts.format("loss %.3f after %,.0f s", loss, seconds);
   }
 }

@@ -1,8 +1,8 @@
 package org.estafette.lab.reproduce;
 
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
+import org.estafette.notice.Texts;
 
 /**
  * A byte-level GPT and the length of its training. Its exchanges take as long as those of 150
@@ -73,6 +73,6 @@ record Workload(int layers, int width, int context, int batch, int steps, double
 
   @Override
   public String toString() {
-    return String.format(Locale.ROOT, "%,d parameters for %,d steps", parameters(), steps);
+    return Texts.format("%,d parameters for %,d steps", parameters(), steps);
   }
 }

@@ -1,6 +1,6 @@
 package org.estafette.lab.soak;
 
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** A fault applied to an active run from outside. */
 sealed interface Disturbance {
@@ -55,11 +55,9 @@ sealed interface Disturbance {
 
     @Override
     public String toString() {
-      return String.format(
-          Locale.ROOT,
+      return Texts.format(
           "SIGSTOP to %s for %.1f s",
-          worker < 0 ? "the server's process" : "the process of worker " + worker,
-          seconds);
+          worker < 0 ? "the server's process" : "the process of worker " + worker, seconds);
     }
   }
 

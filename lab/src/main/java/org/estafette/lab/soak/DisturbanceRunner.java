@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -72,12 +72,10 @@ final class DisturbanceRunner {
       String missing = apply(next.what());
       if (missing == null) {
         done.merge(next.what().kind(), 1, Integer::sum);
-        message.accept(String.format(Locale.ROOT, "  %6.1f s  %s", next.at(), next.what()));
+        message.accept(Texts.format("  %6.1f s  %s", next.at(), next.what()));
       } else {
         missed++;
-        message.accept(
-            String.format(
-                Locale.ROOT, "  %6.1f s  skipped, %s: %s", next.at(), missing, next.what()));
+        message.accept(Texts.format("  %6.1f s  skipped, %s: %s", next.at(), missing, next.what()));
       }
     }
   }
@@ -153,8 +151,7 @@ final class DisturbanceRunner {
         double seconds = (System.nanoTime() - death.nanos()) / 1e9;
         recoveries.add(seconds);
         pendingDeath = null;
-        message.accept(
-            String.format(Locale.ROOT, "            server recovered after %.1f s", seconds));
+        message.accept(Texts.format("            server recovered after %.1f s", seconds));
       }
     }
   }

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -104,12 +104,9 @@ public final class ProcessSoak {
         && baseline != null
         && Math.abs(loss - baseline) > plan.tolerance() * baseline) {
       failures.add(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "validation loss %.4f (expected within %.0f %% of the undisturbed run's %.4f)",
-              loss,
-              100 * plan.tolerance(),
-              baseline));
+              loss, 100 * plan.tolerance(), baseline));
     }
     return SoakVerdict.of(plan, runner, summary, baseline, failures);
   }
@@ -196,11 +193,9 @@ public final class ProcessSoak {
     }
     if (runner.recoveries().size() < runner.serverDeaths()) {
       failures.add(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "after %d of %d deaths of the server no successor accepted updates",
-              runner.serverDeaths() - runner.recoveries().size(),
-              runner.serverDeaths()));
+              runner.serverDeaths() - runner.recoveries().size(), runner.serverDeaths()));
     }
   }
 
@@ -226,7 +221,7 @@ public final class ProcessSoak {
   private @Nullable Double runBaseline(Path folder, JsonNode summary, List<String> failures)
       throws IOException, InterruptedException {
     long tokens = summary.path("tokens").asLong();
-    message.accept(String.format(Locale.ROOT, "  baseline without faults, %,d tokens", tokens));
+    message.accept(Texts.format("  baseline without faults, %,d tokens", tokens));
     Path baseline = folder.resolve("control");
     try (LaunchedRun run =
         new LaunchedRun(plan.command(), options(tokens), baseline, folder.resolve("control.out"))) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Require;
 
 /**
  * Generates a plan of disturbances as a pure function of the seed. They come as a Poisson process;
@@ -23,10 +24,11 @@ final class RandomDisturbances {
    * @param meanBetween mean number of seconds between two faults
    */
   RandomDisturbances(long seed, int workers, double meanBetween) {
-    if (workers < 1 || !(meanBetween > 0)) {
-      throw new IllegalArgumentException(
-          "workers=" + workers + ", meanBetween=" + meanBetween + " (expected >= 1, > 0)");
-    }
+    Require.argument(
+        workers >= 1 && meanBetween > 0,
+        "workers=%s, meanBetween=%s (expected >= 1, > 0)",
+        workers,
+        meanBetween);
     this.key = CounterRandom.key(seed, 0x50AC);
     this.workers = workers;
     this.meanBetween = meanBetween;

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,35 +69,23 @@ public record SoakVerdict(
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     lines.add(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "  faults     %d in %.1f min, %d more had no target; %s",
-            faults,
-            minutes,
-            metNobody,
-            byKind));
+            faults, minutes, metNobody, byKind));
     lines.add(
-        String.format(
-            Locale.ROOT,
-            "  killed     workers %s, the server %d times",
-            workerDeaths,
-            serverDeaths));
+        Texts.format("  killed     workers %s, the server %d times", workerDeaths, serverDeaths));
     if (!recoverySeconds.isEmpty()) {
       lines.add(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "  recovery   of the server: %.1f s at most, %.1f s on average",
               recoverySeconds.stream().mapToDouble(Double::doubleValue).max().orElse(0),
               recoverySeconds.stream().mapToDouble(Double::doubleValue).average().orElse(0)));
     }
     lines.add(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "  validation %s, undisturbed %s",
-            validationLoss == null ? "none" : String.format(Locale.ROOT, "%.4f", validationLoss),
-            undisturbedLoss == null
-                ? "none"
-                : String.format(Locale.ROOT, "%.4f", undisturbedLoss)));
+            validationLoss == null ? "none" : Texts.format("%.4f", validationLoss),
+            undisturbedLoss == null ? "none" : Texts.format("%.4f", undisturbedLoss)));
     if (failures.isEmpty()) {
       lines.add("  verdict    all well");
     }

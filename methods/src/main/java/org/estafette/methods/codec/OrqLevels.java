@@ -1,6 +1,7 @@
 package org.estafette.methods.codec;
 
 import java.util.Arrays;
+import org.estafette.notice.Require;
 
 /**
  * Levels for unbiased rounding, fitted to the distribution of the values: ORQ (arXiv 2002.11082).
@@ -23,9 +24,8 @@ public final class OrqLevels {
    * @param count 3, 5, 9 and so on: a power of two plus one
    */
   public OrqLevels(int count) {
-    if (count < 3 || Integer.bitCount(count - 1) != 1) {
-      throw new IllegalArgumentException("levels=" + count + " (expected 3, 5, 9 …)");
-    }
+    Require.argument(
+        count >= 3 && Integer.bitCount(count - 1) == 1, "levels=%s (expected 3, 5, 9 …)", count);
     this.levels = new double[count];
   }
 

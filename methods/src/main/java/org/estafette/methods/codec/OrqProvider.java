@@ -3,7 +3,6 @@ package org.estafette.methods.codec;
 import com.google.auto.service.AutoService;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.util.Locale;
 import java.util.Optional;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.FeedbackUse;
@@ -16,6 +15,7 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 
 /**
  * Quantizes each block of a tensor to a few levels fitted to its values: {@link OrqLevels}. Without
@@ -176,8 +176,7 @@ public final class OrqProvider implements CodecProvider {
     int digits = digits(count);
     if (digits == 0 || from.byteSize() != bytes(layout, count)) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "levels=%d, bytes=%d (expected 3, 5 or 9 levels%s)",
               count,
               from.byteSize(),

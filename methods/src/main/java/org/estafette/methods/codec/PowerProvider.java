@@ -5,7 +5,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SequencedMap;
 import org.estafette.algorithm.codec.CodecProvider;
@@ -25,6 +24,7 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.TensorSpec;
 import org.estafette.memory.VectorPool;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,12 +234,7 @@ public final class PowerProvider implements CodecProvider {
     Part[] parts = parts(layout, rank);
     if (from.byteSize() != bytes(parts)) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "bytes=%d with rank %d (expected %d)",
-              from.byteSize(),
-              rank,
-              bytes(parts)));
+          Texts.format("bytes=%d with rank %d (expected %d)", from.byteSize(), rank, bytes(parts)));
     }
     into.fill(0);
     try (Lease lease = leaseScratch(parts)) {

@@ -3,10 +3,10 @@ package org.estafette.methods.diagnostic;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.algorithm.diagnostic.Diagnostic.Finding;
 import org.estafette.algorithm.diagnostic.Diagnostic.Subject;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 
 /** The highest loss on a path of straight pieces, less the higher of the losses at its ends. */
 final class Barrier {
@@ -28,14 +28,9 @@ final class Barrier {
     double highest = Collections.max(losses); // NaN, if there is one.
     double barrier = highest - Math.max(losses.getFirst(), losses.getLast());
     String text =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%.4f nats: the loss is %.4f and %.4f at the ends, and at most %.4f at %d points",
-            barrier,
-            losses.getFirst(),
-            losses.getLast(),
-            highest,
-            losses.size());
+            barrier, losses.getFirst(), losses.getLast(), highest, losses.size());
     return new Finding(text, barrier, losses);
   }
 }

@@ -2,12 +2,12 @@ package org.estafette.methods.diagnostic;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.algorithm.diagnostic.Diagnostic;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.model.Model;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 
 /**
  * By how much the loss rises when each hidden layer keeps only the first half of its units, whose
@@ -42,12 +42,9 @@ public final class DropoutStability implements Diagnostic {
     double before = subject.loss().applyAsDouble(whole);
     double after = subject.loss().applyAsDouble(dropped);
     String text =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%.4f nats: the loss is %.4f with all units, and %.4f with half of them",
-            after - before,
-            before,
-            after);
+            after - before, before, after);
     return new Finding(text, after - before, List.of(before, after));
   }
 }

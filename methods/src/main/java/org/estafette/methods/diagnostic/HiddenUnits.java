@@ -5,6 +5,7 @@ import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.model.Model;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
 
 /** One hidden layer of a perceptron, as a place in its parameters. */
 final class HiddenUnits {
@@ -41,10 +42,10 @@ final class HiddenUnits {
     }
     MlpConfig config = mlp.config();
     var hidden = config.widths().subList(1, config.layers());
-    if (hidden.isEmpty() || hidden.contains(1)) {
-      throw new IllegalArgumentException(
-          "model.mlp.hidden = " + hidden + " (expected hidden layers of at least two units)");
-    }
+    Require.argument(
+        !hidden.isEmpty() && !hidden.contains(1),
+        "model.mlp.hidden = %s (expected hidden layers of at least two units)",
+        hidden);
     return config;
   }
 

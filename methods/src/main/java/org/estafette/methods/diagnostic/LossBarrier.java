@@ -6,6 +6,7 @@ import org.estafette.algorithm.diagnostic.Diagnostic;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.model.Model;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Require;
 
 /**
  * The barrier of the loss on the path by which Shevchenko and Mondelli (arXiv 1912.10095) join two
@@ -33,12 +34,11 @@ public final class LossBarrier implements Diagnostic {
   @Override
   public void check(Model model) {
     int hidden = HiddenUnits.of(model).layers() - 1;
-    if (hidden > 1) {
-      throw new IllegalArgumentException(
-          hidden
-              + " hidden layers (expected one: the path moves outgoing weights, and the loss is"
-              + " convex only in those of the last layer); line-barrier takes any model");
-    }
+    Require.argument(
+        hidden <= 1,
+        "%s hidden layers (expected one: the path moves outgoing weights, and the loss is convex"
+            + " only in those of the last layer); line-barrier takes any model",
+        hidden);
   }
 
   @Override

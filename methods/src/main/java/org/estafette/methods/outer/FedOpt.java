@@ -2,7 +2,6 @@ package org.estafette.methods.outer;
 
 import com.google.auto.service.AutoService;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.SequencedMap;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
@@ -14,6 +13,7 @@ import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.memory.Elementwise;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 
 /**
  * The adaptive servers of FedOpt (Reddi et al., arXiv 2003.00295), which treat a pseudo-gradient
@@ -67,16 +67,13 @@ public final class FedOpt implements OuterOptimizer {
   public record Coefficients(
       double rate, double beta1, double beta2, double tau, boolean unbiased) {
     public Coefficients {
-      if (!(rate > 0 && tau > 0 && beta1 >= 0 && beta1 < 1 && beta2 >= 0 && beta2 < 1)) {
-        throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
-                "rate=%s, beta1=%s, beta2=%s, tau=%s (expected > 0, in [0, 1), in [0, 1), > 0)",
-                rate,
-                beta1,
-                beta2,
-                tau));
-      }
+      Require.argument(
+          rate > 0 && tau > 0 && beta1 >= 0 && beta1 < 1 && beta2 >= 0 && beta2 < 1,
+          "rate=%s, beta1=%s, beta2=%s, tau=%s (expected > 0, in [0, 1), in [0, 1), > 0)",
+          rate,
+          beta1,
+          beta2,
+          tau);
     }
 
     double rateAt(long step) {

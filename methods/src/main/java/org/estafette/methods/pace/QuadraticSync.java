@@ -8,6 +8,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.LocalStepsProvider;
+import org.estafette.notice.Require;
 
 /**
  * The quadratic synchronization rule (Gu et al., arXiv 2310.14423): workers exchange less often as
@@ -23,10 +24,11 @@ import org.estafette.algorithm.pace.LocalStepsProvider;
  */
 public record QuadraticSync(int minSteps, double alpha) implements LocalSteps {
   public QuadraticSync {
-    if (minSteps < 1 || !(alpha >= 0)) {
-      throw new IllegalArgumentException(
-          "minSteps=" + minSteps + ", alpha=" + alpha + " (expected minSteps >= 1, alpha >= 0)");
-    }
+    Require.argument(
+        minSteps >= 1 && alpha >= 0,
+        "minSteps=%s, alpha=%s (expected minSteps >= 1, alpha >= 0)",
+        minSteps,
+        alpha);
   }
 
   @Override

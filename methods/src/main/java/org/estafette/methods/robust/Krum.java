@@ -10,6 +10,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.AggregationProvider;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Require;
 
 /**
  * Krum and multi-Krum (Blanchard et al., "Machine Learning with Adversaries", NeurIPS 2017): each
@@ -34,10 +35,8 @@ public final class Krum implements Aggregation {
    * @throws IllegalArgumentException if either is negative
    */
   public Krum(int byzantine, int keep) {
-    if (byzantine < 0 || keep < 0) {
-      throw new IllegalArgumentException(
-          "byzantine=" + byzantine + ", keep=" + keep + " (expected >= 0)");
-    }
+    Require.argument(
+        byzantine >= 0 && keep >= 0, "byzantine=%s, keep=%s (expected >= 0)", byzantine, keep);
     this.byzantine = byzantine;
     this.keep = keep;
   }

@@ -8,6 +8,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.AggregationProvider;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Require;
 
 /**
  * The mean of each coordinate without its largest and its smallest values: ⌈trim·count⌉ of each,
@@ -17,9 +18,7 @@ import org.estafette.memory.FlatVector;
  */
 public record TrimmedMean(double trim) implements Aggregation {
   public TrimmedMean {
-    if (!(trim > 0 && trim < 0.5)) {
-      throw new IllegalArgumentException("trim=" + trim + " (expected 0 < trim < 0.5)");
-    }
+    Require.argument(trim > 0 && trim < 0.5, "trim=%s (expected 0 < trim < 0.5)", trim);
   }
 
   @Override

@@ -2,7 +2,6 @@ package org.estafette.methods.train;
 
 import com.google.auto.service.AutoService;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.SequencedMap;
 import org.estafette.algorithm.method.MethodInfo;
@@ -18,6 +17,7 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 
 /**
  * Second-order steps by conjugate gradients (Bischoff et al., arXiv 2109.02388). A local step costs
@@ -269,15 +269,12 @@ public record LocalNewton(
     private final FlatVector question;
 
     Server(long length, Precision precision) {
-      if (search == Search.GLOBAL && length < grid.length) {
-        throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
-                "line search over %d step lengths with %d parameters (expected at least one"
-                    + " parameter per step length)",
-                grid.length,
-                length));
-      }
+      Require.argument(
+          search != Search.GLOBAL || length >= grid.length,
+          "line search over %d step lengths with %d parameters (expected at least one"
+              + " parameter per step length)",
+          grid.length,
+          length);
       this.question = precision.zeros(length);
     }
 

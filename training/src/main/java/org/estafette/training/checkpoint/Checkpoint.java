@@ -11,6 +11,7 @@ import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.format.tokenizer.ChatTemplates;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,9 +136,7 @@ public final class Checkpoint {
     private final Map<String, Object> attributes = new LinkedHashMap<>();
 
     private Builder(String run, long version) {
-      if (version < 0) {
-        throw new IllegalArgumentException("version=" + version + " (expected >= 0)");
-      }
+      Require.argument(version >= 0, "version=%s (expected >= 0)", version);
       this.run = run;
       this.version = version;
     }

@@ -27,6 +27,8 @@ import org.estafette.cache.NoRoomException;
 import org.estafette.cache.UserCache;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.Checkpoint.NamedVector;
 import org.estafette.training.checkpoint.Manifest.FileEntry;
 import org.estafette.training.fault.CrashInjection;
@@ -116,9 +118,7 @@ public final class CheckpointStore {
   }
 
   private static void checkKeep(int keep) {
-    if (keep < 1) {
-      throw new IllegalArgumentException("keep=" + keep + " (expected >= 1)");
-    }
+    Require.argument(keep >= 1, "keep=%s (expected >= 1)", keep);
   }
 
   /** Makes writes fail while {@code full} returns true, as on a full disk; for fault injection. */
@@ -197,7 +197,7 @@ public final class CheckpointStore {
   }
 
   static String folderName(long version) {
-    return String.format(Locale.ROOT, "version-%08d", version);
+    return Texts.format("version-%08d", version);
   }
 
   /** The folders of all checkpoints, intact or not, newest first. */
@@ -467,8 +467,7 @@ public final class CheckpointStore {
       for (long i = spec.offset(); i < spec.offset() + spec.size(); i++) {
         if (!Double.isFinite(v.vector().get(i))) {
           throw new CheckpointException(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "version %d of run %s: %s, tensor %s: element %d is %s"
                       + " (expected finite numbers; the checkpoint is not written)",
                   checkpoint.version(),

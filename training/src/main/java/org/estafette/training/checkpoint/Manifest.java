@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.zip.CRC32C;
 import org.estafette.format.IndentedJson;
 import org.estafette.format.safetensors.Dtype;
+import org.estafette.notice.Texts;
 
 /**
  * {@code manifest.json}, the last file to be written: a folder without it is not a checkpoint. It
@@ -105,14 +106,9 @@ record Manifest(
       int schema = JSON.readTree(bytes).path("schema").asInt();
       if (schema != SCHEMA && schema != COMPOSITE) {
         throw new CheckpointException(
-            file
-                + ": schema="
-                + schema
-                + " (expected "
-                + SCHEMA
-                + " or "
-                + COMPOSITE
-                + ": use the version that wrote it)");
+            Texts.format(
+                "%s: schema=%s (expected %s or %s: use the version that wrote it)",
+                file, schema, SCHEMA, COMPOSITE));
       }
       return JSON.readValue(bytes, Manifest.class);
     } catch (IOException e) {

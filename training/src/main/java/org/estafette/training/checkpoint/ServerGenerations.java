@@ -11,7 +11,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -19,6 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.wire.Protocol;
 
@@ -84,15 +84,10 @@ public final class ServerGenerations {
       long newest = newest(folder);
       if (newest > generation) {
         throw new SupersededException(
-            "epoch="
-                + generation
-                + " (expected "
-                + newest
-                + "): another server has taken this run over, "
-                + nameOf(folder, newest)
-                + "; this one, "
-                + holder
-                + ", must stop");
+            Texts.format(
+                "epoch=%s (expected %s): another server has taken this run over, %s; this one, %s,"
+                    + " must stop",
+                generation, newest, nameOf(folder, newest), holder));
       }
     }
   }
@@ -272,6 +267,6 @@ public final class ServerGenerations {
   }
 
   private static String name(long generation) {
-    return String.format(Locale.ROOT, "epoch-%08d", generation);
+    return Texts.format("epoch-%08d", generation);
   }
 }

@@ -2,8 +2,8 @@ package org.estafette.training.checkpoint;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,15 +57,9 @@ public record Verification(
   @Override
   public String toString() {
     if (ok()) {
-      return String.format(
-          Locale.ROOT,
+      return Texts.format(
           "%s: ok, version %d of run %s, %d files, %d tensors, %d bytes",
-          path,
-          version,
-          run,
-          files,
-          tensors,
-          bytes);
+          path, version, run, files, tensors, bytes);
     }
     return problems.stream().map(p -> path + ": " + p).collect(Collectors.joining("\n"));
   }

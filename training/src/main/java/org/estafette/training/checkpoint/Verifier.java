@@ -17,6 +17,7 @@ import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.SafetensorsHeader;
 import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.Manifest.FileEntry;
 import org.estafette.training.checkpoint.Manifest.TensorEntry;
 import org.estafette.training.checkpoint.Verification.Problem;
@@ -76,11 +77,9 @@ final class Verifier {
       if (CheckpointStore.isVersion(folder) && !folder.endsWith(name)) {
         problem(
             Manifest.NAME,
-            "version="
-                + manifest.version()
-                + " does not match the folder's name (expected a folder named "
-                + name
-                + ")");
+            Texts.format(
+                "version=%s does not match the folder's name (expected a folder named %s)",
+                manifest.version(), name));
       }
       return manifest;
     } catch (NoSuchFileException e) {

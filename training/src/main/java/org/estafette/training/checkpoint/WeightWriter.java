@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
@@ -16,6 +15,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 
 /**
  * Writes a model's weights as Hugging Face does: {@code model.safetensors}, or several files and an
@@ -77,8 +77,7 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
     index.putObject("metadata").put("total_size", layout.parameters() * dtype.bytes());
     ObjectNode weightMap = index.putObject("weight_map");
     for (int i = 0; i < parts.size(); i++) {
-      String name =
-          String.format(Locale.ROOT, "model-%05d-of-%05d.safetensors", i + 1, parts.size());
+      String name = Texts.format("model-%05d-of-%05d.safetensors", i + 1, parts.size());
       parts.get(i).forEach(tensor -> weightMap.put(names.apply(tensor.name()), name));
       out.tensors(name, file(parts.get(i), add));
     }

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.util.Map;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.UnknownKeyCheck;
@@ -110,11 +111,9 @@ public final class ConfigReader {
     for (String top : own.root().keySet()) {
       if (!top.equals(ROOT) && !top.equals("akka")) {
         throw new ConfigException(
-            "unknown key "
-                + top
-                + " ("
-                + own.root().get(top).origin().description()
-                + "); a run's keys belong in the section 'estafette { … }'");
+            Texts.format(
+                "unknown key %s (%s); a run's keys belong in the section 'estafette { … }'",
+                top, own.root().get(top).origin().description()));
       }
     }
     Settings all = Settings.of(own, ofRun ? Source.BEGUN_RUN : Source.USER);

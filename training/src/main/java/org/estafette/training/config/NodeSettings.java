@@ -6,6 +6,7 @@ import org.estafette.algorithm.method.Scope;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.DataFiles;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.SectionProvider;
@@ -151,15 +152,10 @@ public final class NodeSettings {
     if (Extensions.all(SectionProvider.class).stream().anyMatch(one -> one.mustAgree(key))) {
       // To go on would send what its owner may believe to be protected.
       throw new ConfigException(
-          "this node sets "
-              + key
-              + " = "
-              + own
-              + " (expected "
-              + shown
-              + ", as in the run): "
-              + why
-              + ", so leave it out or have the run started with it");
+          Texts.format(
+              "this node sets %s = %s (expected %s, as in the run): %s, so leave it out or have the"
+                  + " run started with it",
+              key, own, shown, why));
     }
     cautions.accept(
         Notice.caution(key + " = " + own + " is not used: " + why + "; the run has " + shown));
@@ -180,13 +176,10 @@ public final class NodeSettings {
     if (batch != wanted || (own.has(ACCUMULATE) && accumulate != step / batch)) {
       cautions.accept(
           Notice.caution(
-              "a step of this run has "
-                  + step
-                  + " samples on every node, so this one uses"
-                  + " model.batch = "
-                  + batch
-                  + " and model.accumulate = "
-                  + step / batch));
+              Texts.format(
+                  "a step of this run has %s samples on every node, so this one uses model.batch ="
+                      + " %s and model.accumulate = %s",
+                  step, batch, step / batch)));
     }
     String why = "a step has the same samples on every node";
     return own.withDerived(BATCH, batch, why).withDerived(ACCUMULATE, step / batch, why);

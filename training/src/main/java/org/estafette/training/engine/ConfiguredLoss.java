@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,6 +27,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Pages;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
@@ -102,12 +102,10 @@ public final class ConfiguredLoss {
     boolean exists = ModelFolder.hasAdapters(files);
     if (!exists || !FileDigests.ofModel(files).equals(FileDigests.parse(digest))) {
       throw new ModelFileException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s has %s adapter (expected the files of loss.adapter-digest); say where they are"
                   + " with --set model.adapter=DIR",
-              adapter,
-              exists ? "another" : "no"));
+              adapter, exists ? "another" : "no"));
     }
   }
 
@@ -134,13 +132,9 @@ public final class ConfiguredLoss {
       Model result = UserClasses.call(MethodKind.LOSS.key(), choice.name(), wrapper);
       if (!result.layout().equals(model.layout())) {
         throw new ConfigException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s = %s made a model with %s (expected %s)",
-                KEY,
-                choice.name(),
-                result.layout(),
-                model.layout()));
+                KEY, choice.name(), result.layout(), model.layout()));
       }
       return result;
     } catch (RuntimeException e) {

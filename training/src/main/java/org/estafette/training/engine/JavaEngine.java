@@ -2,7 +2,6 @@ package org.estafette.training.engine;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,6 +24,7 @@ import org.estafette.memory.CoverageBytes;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
@@ -88,12 +88,10 @@ public class JavaEngine implements Engine {
       }
       if (!model.trainsWithoutBackwardPass()) {
         throw new ConfigException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "estafette.inner.gradient.source = %s with model.kind = %s (expected mlp, or a"
                     + " model of your own that learns without a backward pass)",
-                gradient.name(),
-                config.model().kind().name()));
+                gradient.name(), config.model().kind().name()));
       }
     }
   }

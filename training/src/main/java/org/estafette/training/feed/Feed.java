@@ -1,6 +1,5 @@
 package org.estafette.training.feed;
 
-import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.BatchSource;
@@ -22,6 +21,7 @@ import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.train.CurriculumBatches;
 import org.estafette.algorithm.train.DataTransform;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
@@ -105,13 +105,9 @@ public final class Feed {
 
   private static ConfigException ignored(RunConfig config, String key, String why) {
     return new ConfigException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "estafette.%s = %s with data of kind %s, %s",
-            key,
-            config.source().getString("estafette." + key),
-            config.data().kind().name(),
-            why));
+            key, config.source().getString("estafette." + key), config.data().kind().name(), why));
   }
 
   static boolean countsEpochs(Dataset dataset) {

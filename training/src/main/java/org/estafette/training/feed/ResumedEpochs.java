@@ -1,9 +1,9 @@
 package org.estafette.training.feed;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
@@ -89,6 +89,6 @@ public final class ResumedEpochs {
   private static Optional<String> change(String key, Object before, Object now) {
     return before.toString().equals(now.toString())
         ? Optional.empty()
-        : Optional.of(String.format(Locale.ROOT, "%s = %s instead of %s", key, now, before));
+        : Optional.of(Texts.format("%s = %s instead of %s", key, now, before));
   }
 }

@@ -1,5 +1,7 @@
 package org.estafette.training.feed;
 
+import org.estafette.notice.Require;
+
 /**
  * What follows from a run's data, for a node that has other data and so cannot find it out.
  *
@@ -10,9 +12,7 @@ package org.estafette.training.feed;
 public record RunData(boolean preferences, long steps, boolean shared) {
   /** Refuses a run without steps. */
   public RunData {
-    if (steps < 1) {
-      throw new IllegalArgumentException("steps=" + steps + " (expected >= 1)");
-    }
+    Require.argument(steps >= 1, "steps=%s (expected >= 1)", steps);
   }
 
   /** Of a node that has the run's data. */

@@ -1,7 +1,6 @@
 package org.estafette.training.feed;
 
 import com.typesafe.config.Config;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -13,6 +12,7 @@ import org.estafette.algorithm.data.StreamedText;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
 import org.estafette.training.config.section.Epochs;
@@ -50,12 +50,10 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     long size = Feed.size(config, dataset);
     if (opener.byEpochs(config) && size != config.data().size()) {
       String difference =
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the training data has %,d tokens (expected %,d, as when the run began): to take"
                   + " each sample once, a run by epochs needs the same data on every node",
-              size,
-              config.data().size());
+              size, config.data().size());
       if (dataset instanceof ExampleDataset) {
         throw new ConfigException(difference);
       }
@@ -252,12 +250,10 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     }
     if (!counts && !config.epochs().automatic() && plan.feed() instanceof FeedKind) {
       throw new ConfigException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "estafette.epochs = %s with data of kind %s, whose samples cannot be"
                   + " indexed (expected the run's length as --tokens N)",
-              config.source().getAnyRef("estafette.epochs"),
-              config.data().kind().name()));
+              config.source().getAnyRef("estafette.epochs"), config.data().kind().name()));
     }
     long tokens = size == 0 ? config.tokens() : (long) Math.ceil(epochs.of(size) * size);
     return (counts

@@ -1,6 +1,5 @@
 package org.estafette.training.feed;
 
-import java.util.Locale;
 import java.util.Objects;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedEpochs;
@@ -13,6 +12,7 @@ import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Epochs;
 import org.estafette.training.config.setting.ConfigException;
@@ -174,15 +174,10 @@ public final class StepBudget {
   private static ConfigException tooLarge(
       int count, String samples, int each, String parts, String otherRemedy) {
     return new ConfigException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "a step of %,d %s with %,d %s each does not fit into memory (expected a much smaller"
                 + " --batch or %s)",
-            count,
-            samples,
-            each,
-            parts,
-            otherRemedy));
+            count, samples, each, parts, otherRemedy));
   }
 
   private double meanTokens(Dataset dataset) {

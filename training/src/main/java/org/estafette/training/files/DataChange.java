@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.StreamedText;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Texts;
 import org.estafette.training.files.DataManifest.Head;
 
 /**
@@ -115,7 +115,7 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
   /** For a folder without a manifest, whose settings have only the number of its tokens. */
   static DataChange ofSize(long before, long now) {
     return new DataChange(
-        String.format(Locale.ROOT, "the training data has %,d tokens instead of %,d", now, before),
+        Texts.format("the training data has %,d tokens instead of %,d", now, before),
         List.of(),
         true,
         MAY_BE_TRAINED_ON);
@@ -177,7 +177,7 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
             .collect(Collectors.joining(", "));
     return all.size() <= NAMED
         ? named
-        : String.format(Locale.ROOT, "%s, and %,d more files differ", named, all.size() - NAMED);
+        : Texts.format("%s, and %,d more files differ", named, all.size() - NAMED);
   }
 
   private static Set<String> names(List<DataPiece> pieces) {
@@ -188,12 +188,8 @@ record DataChange(String what, List<DataPiece> pieces, boolean training, String 
 
   /** What the verdict says about it. */
   String finding(long tokens) {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "The %s data changed after %,d tokens: %s. %s",
-        training ? "training" : "held-out",
-        tokens,
-        what,
-        effect);
+        training ? "training" : "held-out", tokens, what, effect);
   }
 }

@@ -27,6 +27,7 @@ import org.estafette.format.hub.Hub;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Flock;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -90,12 +91,10 @@ final class Download {
       throw cache.unusable(Objects.requireNonNull(e.getCause()));
     } catch (FileNotFoundException e) {
       throw new ConfigException(
-          "cannot fetch the run's "
-              + part.label
-              + ": "
-              + VisibleText.messageOf(e)
-              + "; restore it there, or give a copy of it as it was with "
-              + part.option);
+          Texts.format(
+              "cannot fetch the run's %s: %s; restore it there, or give a copy of it as it was with"
+                  + " %s",
+              part.label, VisibleText.messageOf(e), part.option));
     }
   }
 
@@ -222,13 +221,10 @@ final class Download {
     if (!isRight(
         index, PartialFile.fetch(transfer, entry.partial(index), target(index), retries))) {
       throw new ConfigException(
-          name
-              + " of the run's "
-              + part.label
-              + " arrived twice with another content (expected SHA-256 "
-              + file.sha256()
-              + "); check that file on the coordinator, or give a copy with "
-              + part.option);
+          Texts.format(
+              "%s of the run's %s arrived twice with another content (expected SHA-256 %s); check"
+                  + " that file on the coordinator, or give a copy with %s",
+              name, part.label, file.sha256(), part.option));
     }
   }
 }

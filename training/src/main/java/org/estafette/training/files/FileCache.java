@@ -15,6 +15,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.format.download.Retries;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
 
@@ -125,27 +126,18 @@ final class FileCache {
 
   private ConfigException beyondDisk(long needed, long free, IOException cause) {
     return new ConfigException(
-        "the disk of "
-            + folder
-            + " has room for "
-            + Sizes.bytes(free)
-            + " (expected "
-            + Sizes.bytes(needed)
-            + " for the files to fetch); free some, or set "
-            + UserCache.VARIABLE
-            + " to a folder on another disk",
+        Texts.format(
+            "the disk of %s has room for %s (expected %s for the files to fetch); free some, or set"
+                + " %s to a folder on another disk",
+            folder, Sizes.bytes(free), Sizes.bytes(needed), UserCache.VARIABLE),
         cause);
   }
 
   ConfigException unusable(IOException cause) {
     return new ConfigException(
-        "cannot keep the run's files in "
-            + folder
-            + ": "
-            + UserCache.reason(cause)
-            + "; set "
-            + UserCache.VARIABLE
-            + " to a folder that can be written",
+        Texts.format(
+            "cannot keep the run's files in %s: %s; set %s to a folder that can be written",
+            folder, UserCache.reason(cause), UserCache.VARIABLE),
         cause);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Require;
 import org.estafette.training.feed.RunData;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +57,11 @@ public final class FileManifest {
                       e -> List.copyOf(e.getValue()),
                       (a, _) -> a,
                       TreeMap::new));
-      if (unread < 0
-          || parts.size() > MAX_PARTS
-          || parts.stream().map(ListedPart::key).distinct().count() < parts.size()) {
-        throw new IllegalArgumentException("a negative size, too many parts, or one part twice");
-      }
+      Require.argument(
+          unread >= 0
+              && parts.size() <= MAX_PARTS
+              && parts.stream().map(ListedPart::key).distinct().count() >= parts.size(),
+          "a negative size, too many parts, or one part twice");
     }
   }
 
@@ -92,9 +93,7 @@ public final class FileManifest {
 
   /** The same for another list that the coordinator serves. */
   static <T> T parse(byte[] json, Class<T> type) {
-    if (json.length > MAX_BYTES) {
-      throw new IllegalArgumentException("more than " + MAX_BYTES + " bytes");
-    }
+    Require.argument(json.length <= MAX_BYTES, "more than " + MAX_BYTES + " bytes");
     try {
       T content = JSON.readValue(json, type);
       if (content == null) {

@@ -11,6 +11,7 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.hub.HubName;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.DataSection;
 import org.estafette.training.files.ListedPart.Offer;
@@ -80,11 +81,10 @@ final class FilePlan {
     int own = given.data().paths().size();
     if (run > 0 && run != own) {
       String text =
-          "this node has "
-              + own
-              + " --data and the run has "
-              + run
-              + ", so it uses its data as its own; that stays on this machine";
+          Texts.format(
+              "this node has %s --data and the run has %s, so it uses its data as its own; that"
+                  + " stays on this machine",
+              own, run);
       steps.add(new Step(Part.DATA, Action.OWN, text, null, null));
       return;
     }
@@ -239,20 +239,17 @@ final class FilePlan {
   private static String missing(Part part, ListedPart listed, String differs) {
     String reason = VisibleText.of(listed.reason());
     if (listed.offer() == Offer.CHANGED) {
-      return "the run's "
-          + part.label
-          + " can neither be checked nor fetched: "
-          + reason
-          + "; stop the run there, and resume it with the files that it is to have";
+      return Texts.format(
+          "the run's %s can neither be checked nor fetched: %s; stop the run there, and resume it"
+              + " with the files that it is to have",
+          part.label, reason);
     }
-    return (differs.isEmpty() ? "this node lacks the run's " + part.label : differs)
-        + ", and the coordinator does not serve it: "
-        + reason
-        + "; bring "
-        + (part.isData() ? "a copy, or data of this node's own," : "a copy")
-        + " with "
-        + part.option
-        + " PATH";
+    return Texts.format(
+        "%s, and the coordinator does not serve it: %s; bring %s with %s PATH",
+        differs.isEmpty() ? "this node lacks the run's " + part.label : differs,
+        reason,
+        part.isData() ? "a copy, or data of this node's own," : "a copy",
+        part.option);
   }
 
   private void moveToCache(Part part, ListedPart listed) {

@@ -2,6 +2,7 @@ package org.estafette.training.files;
 
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
+import org.estafette.notice.Require;
 
 /**
  * A file in a manifest.
@@ -17,12 +18,8 @@ public record ListedFile(String name, long size, String sha256) {
   private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
   public ListedFile {
-    if (size < 0 || size > MAX_SIZE) {
-      throw new IllegalArgumentException("size " + size + " (expected 0 to " + MAX_SIZE + ")");
-    }
-    if (!isDigest(sha256)) {
-      throw new IllegalArgumentException("a digest that is not 64 hexadecimal digits");
-    }
+    Require.argument(size >= 0 && size <= MAX_SIZE, "size %s (expected 0 to %s)", size, MAX_SIZE);
+    Require.argument(isDigest(sha256), "a digest that is not 64 hexadecimal digits");
   }
 
   static boolean isDigest(String text) {

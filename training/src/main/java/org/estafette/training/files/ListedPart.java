@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.model.KnownDigests;
+import org.estafette.notice.Require;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
 
@@ -42,9 +43,9 @@ record ListedPart(
 
   ListedPart {
     files = List.copyOf(files);
-    if (reason.length() > MAX_REASON || bytes < 0) {
-      throw new IllegalArgumentException("a reason that is too long, or a negative size");
-    }
+    Require.argument(
+        reason.length() <= MAX_REASON && bytes >= 0,
+        "a reason that is too long, or a negative size");
     if (offer == Offer.SERVED) {
       checkServed(name, bytes, sha256, files);
     } else if (!files.isEmpty() || (offer == Offer.WITHHELD && !ListedFile.isDigest(sha256))) {
@@ -73,20 +74,18 @@ record ListedPart(
   }
 
   private static void checkServed(String name, long bytes, String sha256, List<ListedFile> files) {
-    if (files.isEmpty() || files.size() > FileManifest.MAX_FILES) {
-      throw new IllegalArgumentException(
-          files.size() + " files (expected 1 to " + FileManifest.MAX_FILES + ")");
-    }
-    if (!ListedFile.isName(name)) {
-      throw new IllegalArgumentException("the name " + name + " (expected that of a file)");
-    }
+    Require.argument(
+        !files.isEmpty() && files.size() <= FileManifest.MAX_FILES,
+        "%s files (expected 1 to %s)",
+        files.size(),
+        FileManifest.MAX_FILES);
+    Require.argument(ListedFile.isName(name), "the name %s (expected that of a file)", name);
     if (files.size() > 1 || !files.getFirst().name().isEmpty()) {
       checkNames(files);
     }
-    if (bytes != files.stream().mapToLong(ListedFile::size).sum()
-        || !sha256.equals(digest(files))) {
-      throw new IllegalArgumentException("a size or digest that is not that of the part's files");
-    }
+    Require.argument(
+        bytes == files.stream().mapToLong(ListedFile::size).sum() && sha256.equals(digest(files)),
+        "a size or digest that is not that of the part's files");
   }
 
   private static void checkNames(List<ListedFile> files) {

@@ -16,6 +16,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -109,10 +110,9 @@ public final class OutdatedCopies {
         remember(files);
         if (!same.contains(part) || named.size() != ofRun.size()) {
           outdated.add(
-              path
-                  + " is a copy of only one of the run's "
-                  + part.option
-                  + ", or out of their order");
+              Texts.format(
+                  "%s is a copy of only one of the run's %s, or out of their order",
+                  path, part.option));
         }
       } else if (wasCopy(files)) {
         outdated.add(
@@ -122,10 +122,9 @@ public final class OutdatedCopies {
                 + ", and differs from this run's (rename it if it is to count as this node's own)");
       } else if (resembles(files, ofRun, manifest)) {
         outdated.add(
-            path
-                + " is another version of the run's "
-                + part.label
-                + ": most of its text is the same");
+            Texts.format(
+                "%s is another version of the run's %s: most of its text is the same",
+                path, part.label));
       } else {
         anyOwn = true;
       }
@@ -163,11 +162,10 @@ public final class OutdatedCopies {
       Retries.checkInterrupt();
       notices.accept(
           Notice.caution(
-              "the cache cannot record that "
-                  + VisibleText.of(copy.root().toString())
-                  + " is a copy ("
-                  + UserCache.reason(e)
-                  + "), so a run on other data may take it for this node's own"));
+              Texts.format(
+                  "the cache cannot record that %s is a copy (%s), so a run on other data may take"
+                      + " it for this node's own",
+                  VisibleText.of(copy.root().toString()), UserCache.reason(e))));
     }
   }
 
@@ -198,10 +196,9 @@ public final class OutdatedCopies {
       } catch (AccessDeniedException e) {
         notices.accept(
             Notice.caution(
-                "cannot tell whether "
-                    + VisibleText.of(files.root().toString())
-                    + " is a copy: "
-                    + VisibleText.messageOf(e)));
+                Texts.format(
+                    "cannot tell whether %s is a copy: %s",
+                    VisibleText.of(files.root().toString()), VisibleText.messageOf(e))));
       }
     }
     return false;

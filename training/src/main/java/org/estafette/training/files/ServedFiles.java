@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +31,7 @@ import org.estafette.format.data.folder.FolderScanner;
 import org.estafette.format.data.folder.ZipScanner;
 import org.estafette.format.data.stream.StreamedCorpus;
 import org.estafette.format.model.KnownDigests;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
@@ -439,10 +439,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
     return files.files().size() <= FileManifest.MAX_FILES
             && length <= MAX_DATA_BYTES / (config.data().paths().size() + 1)
         ? ""
-        : String.format(
-            Locale.ROOT,
-            "its %,d files are too many; a zip of them is served",
-            files.files().size());
+        : Texts.format("its %,d files are too many; a zip of them is served", files.files().size());
   }
 
   /** The name of a file that the run may have read or would serve, and must not; or empty. */

@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.commons.io.function.Uncheck;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.security.KeyFolder;
@@ -110,8 +110,7 @@ public final class NodeKeys implements AutoCloseable {
   }
 
   private static String wrongClock(Duration behind) {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "this machine's clock is %,.1f hours behind the coordinator's, so its certificate is not"
             + " valid yet; set the clock that is wrong",
         behind.toSeconds() / 3600.0);

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.section.GatewaySection;
 import org.estafette.training.migration.EarlierFields;
 import org.estafette.training.security.SecretFiles;
@@ -339,13 +340,10 @@ public final class PairedMachines {
 
   /** What to tell the user about {@link Seen#twins}. */
   public static String explainTwins(Issued machine, List<String> hosts) {
-    return hosts.size()
-        + " machines ("
-        + String.join(", ", hosts)
-        + ") use the secret of "
-        + machine.label()
-        + ", as after cloning a disk, so they are listed and removed as one; give each clone a new"
-        + " invitation from `estafette machines invite`";
+    return Texts.format(
+        "%s machines (%s) use the secret of %s, as after cloning a disk, so they are listed and"
+            + " removed as one; give each clone a new invitation from `estafette machines invite`",
+        hosts.size(), String.join(", ", hosts), machine.label());
   }
 
   /** By the ids of machines and lines. A damaged file counts as empty: the next run replaces it. */

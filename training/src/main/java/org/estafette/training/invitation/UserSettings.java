@@ -3,6 +3,7 @@ package org.estafette.training.invitation;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.estafette.cache.UserCache;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 
 /** The folder for what a user keeps between runs and cannot get again, unlike the cache. */
@@ -22,12 +23,10 @@ final class UserSettings {
 
   static IOException unusable(Path place, IOException cause) {
     return new IOException(
-        place
-            + " cannot be used: "
-            + UserCache.reason(cause)
-            + " (expected a place that this user can write); "
-            + VARIABLE
-            + " names another folder",
+        Texts.format(
+            "%s cannot be used: %s (expected a place that this user can write); %s names another"
+                + " folder",
+            place, UserCache.reason(cause), VARIABLE),
         cause);
   }
 }

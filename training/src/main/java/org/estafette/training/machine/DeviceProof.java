@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
@@ -20,6 +19,7 @@ import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 
 /**
  * Compares a device's loss and gradient of the {@link ProofModel} with those of the built-in engine
@@ -59,19 +59,15 @@ public final class DeviceProof {
     public String sentence() {
       return agrees()
           ? AGREES
-          : String.format(
-              Locale.ROOT,
+          : Texts.format(
               "disagrees with the reference: the loss of a small model is off by %.1e and its"
                   + " gradient by %.1e (%s; `estafette doctor --self-test` tries again)",
-              lossError,
-              gradientError,
-              expected());
+              lossError, gradientError, expected());
     }
 
     /** The limits of both errors, for users. */
     public String expected() {
-      return String.format(
-          Locale.ROOT, "expected at most %.0e and %.0e", tolerance / 10, tolerance);
+      return Texts.format("expected at most %.0e and %.0e", tolerance / 10, tolerance);
     }
   }
 

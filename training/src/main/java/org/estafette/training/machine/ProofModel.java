@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Random;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
@@ -30,6 +29,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 
 /**
  * What a device computes for its {@link DeviceProof}: one step of a fine-tune in miniature. It is a
@@ -78,8 +78,7 @@ public final class ProofModel {
       ToDoubleFunction<Runnable> timer) {
     this.timer = timer;
     this.architecture =
-        ModelArchitecture.parse(
-            String.format(Locale.ROOT, CONFIG, width, inner, width / head, head));
+        ModelArchitecture.parse(Texts.format(CONFIG, width, inner, width / head, head));
     Layout layout = architecture.layout();
     this.base = base(layout);
     this.adapters = new LoraLayout(new LoraConfig(8, 16, List.of(LoraConfig.ALL)), layout, false);

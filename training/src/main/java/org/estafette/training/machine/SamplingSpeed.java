@@ -1,10 +1,10 @@
 package org.estafette.training.machine;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.model.TextGenerator;
+import org.estafette.notice.Texts;
 
 /** Times the writing of a batch of answers, for the self-test. */
 public final class SamplingSpeed {
@@ -26,10 +26,7 @@ public final class SamplingSpeed {
     var _ = writer.apply(prompts);
     long began = System.nanoTime();
     int tokens = writer.apply(prompts).stream().mapToInt(answer -> answer.length).sum();
-    return String.format(
-        Locale.ROOT,
-        "%,.0f tokens/s in %d answers",
-        tokens * 1e9 / (System.nanoTime() - began),
-        ANSWERS);
+    return Texts.format(
+        "%,.0f tokens/s in %d answers", tokens * 1e9 / (System.nanoTime() - began), ANSWERS);
   }
 }

@@ -1,8 +1,8 @@
 package org.estafette.training.memory;
 
 import java.util.List;
-import java.util.Locale;
 import org.estafette.memory.Footprint;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
@@ -71,8 +71,7 @@ public record LeastMemory(WorkerNeed worker) {
     boolean limited = config.device().memory() > 0;
     MemoryEstimate least = new MemoryEstimate(Footprint.NONE, need, room, limited);
     return new ConfigException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "1 worker needs at least %s, so nothing was fetched; %s%s",
             least.shortage(),
             least.exceedsLimit()

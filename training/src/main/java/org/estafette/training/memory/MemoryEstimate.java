@@ -2,9 +2,9 @@ package org.estafette.training.memory;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
+import org.estafette.notice.Texts;
 
 /**
  * The memory that a run needs on this machine at its peak, and what for.
@@ -38,10 +38,9 @@ public record MemoryEstimate(Footprint items, MemoryNeed need, MemoryNeed room, 
   public String shortage() {
     return need.host() > room.host()
         ? MemoryNeed.gigabytes(need.host()) + " of memory (expected at most " + hostRoom() + ")"
-        : MemoryNeed.gigabytes(need.gpu())
-            + " on a GPU (expected at most the "
-            + MemoryNeed.gigabytes(room.gpu())
-            + " that are free there)";
+        : Texts.format(
+            "%s on a GPU (expected at most the %s that are free there)",
+            MemoryNeed.gigabytes(need.gpu()), MemoryNeed.gigabytes(room.gpu()));
   }
 
   /** Whether the run needs more than {@code compute.memory} allows. */
@@ -66,13 +65,9 @@ public record MemoryEstimate(Footprint items, MemoryNeed need, MemoryNeed room, 
     for (Footprint.Item item : items.items()) {
       boolean gpu = need.gpu() > 0 && item.place() == Place.DEVICE;
       lines.add(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%,9.1f MB  %-10s  %s%s",
-              item.bytes() / 1e6,
-              item.holder(),
-              item.purpose(),
-              gpu ? " (GPU)" : ""));
+              item.bytes() / 1e6, item.holder(), item.purpose(), gpu ? " (GPU)" : ""));
     }
     return lines;
   }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.estafette.kernel.WeightFormat;
+import org.estafette.notice.Texts;
 import org.estafette.training.model.RunSize;
 
 /**
@@ -135,11 +136,9 @@ public record MemoryFit(Function<RunSize, MemoryNeed> needs, MemoryNeed room) {
     List<String> changes = new ArrayList<>();
     if (size.batch() != wanted.batch()) {
       changes.add(
-          "a step is made of "
-              + size.step() / size.batch()
-              + " batches of "
-              + size.batch()
-              + " (model.accumulate)");
+          Texts.format(
+              "a step is made of %s batches of %s (model.accumulate)",
+              size.step() / size.batch(), size.batch()));
     }
     if (size.recompute() != wanted.recompute()) {
       changes.add("activations are recomputed in the backward pass (model.recompute)");

@@ -3,7 +3,6 @@ package org.estafette.training.memory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -13,6 +12,7 @@ import org.estafette.device.Device;
 import org.estafette.device.ProcessMemory;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.ConfigException;
@@ -280,8 +280,7 @@ public final class MemoryPlan {
     }
     if (placement.possible().contains(Saving.CONTEXT) && parameters >= 1_000_000) {
       text.append(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "; with these settings, a model of about %,d million parameters would fit",
               parameters / 1_000_000));
     } else if (options.isEmpty()) {

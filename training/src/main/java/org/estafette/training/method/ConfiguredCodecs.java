@@ -2,7 +2,6 @@ package org.estafette.training.method;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.algorithm.codec.CodecProvider;
@@ -23,6 +22,7 @@ import org.estafette.algorithm.server.encoding.EncodingWorker.Room;
 import org.estafette.device.CodecOps;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
@@ -210,11 +210,8 @@ public final class ConfiguredCodecs {
 
   private ConfigException invalidFeedback(String given, String why) {
     return new ConfigException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "estafette.exchange.error-feedback = %s with codec %s (expected auto): %s",
-            given,
-            choice.name(),
-            why));
+            given, choice.name(), why));
   }
 }

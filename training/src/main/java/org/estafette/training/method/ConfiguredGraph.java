@@ -1,13 +1,13 @@
 package org.estafette.training.method;
 
 import java.util.Collection;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.graph.GraphProvider;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTiming;
@@ -153,25 +153,18 @@ public final class ConfiguredGraph {
       case Advice.Warning w -> notices.accept(Notice.caution(w.reason() + "; " + w.remedy()));
       case Advice.Refused r ->
           throw new ConfigException(
-              config.strategy()
-                  + " of "
-                  + config.workers().count()
-                  + " workers cannot start: "
-                  + r.reason()
-                  + ". Remedy: "
-                  + r.remedy());
+              Texts.format(
+                  "%s of %s workers cannot start: %s. Remedy: %s",
+                  config.strategy(), config.workers().count(), r.reason(), r.remedy()));
     }
   }
 
   /** Describes the graph for users, with its spectral gap or relay delay. */
   public static String describe(RunConfig config) {
     if (ConfiguredPeers.provider(config).graphNeeds() instanceof GraphRequirements.OwnGraph own) {
-      return own.kind()
-          + " of "
-          + config.workers().count()
-          + ", which "
-          + config.peers().method().name()
-          + " defines itself";
+      return Texts.format(
+          "%s of %s, which %s defines itself",
+          own.kind(), config.workers().count(), config.peers().method().name());
     }
     Graph graph = graph(config);
     if (graph.size() == 1 && !hasGivenEdges(config)) {
@@ -182,21 +175,16 @@ public final class ConfiguredGraph {
     if (config.strategyKind() == StrategyKind.RELAY) {
       RelayTree tree = RelayTree.of(graph, 0);
       if (ConfiguredPeers.averagesExactly(config)) {
-        return size
-            + ", up to "
-            + (tree.maxDelay(RelayTiming.SYNCHRONOUS) + 1)
-            + " exchanges a round";
+        return Texts.format(
+            "%s, up to %s exchanges a round", size, tree.maxDelay(RelayTiming.SYNCHRONOUS) + 1);
       }
       RelayTiming timing =
           config.peers().overlap() ? RelayTiming.OVERLAPPED : RelayTiming.SYNCHRONOUS;
-      return String.format(
-          Locale.ROOT,
+      return Texts.format(
           "%s, relayed models are up to %d rounds old, kappa %.2f",
-          size,
-          tree.maxDelay(timing),
-          tree.correction(timing));
+          size, tree.maxDelay(timing), tree.correction(timing));
     }
     MixingMatrix w = mixing(config, graph);
-    return String.format(Locale.ROOT, "%s, spectral gap %.3f", size, Spectrum.of(w).gap());
+    return Texts.format("%s, spectral gap %.3f", size, Spectrum.of(w).gap());
   }
 }

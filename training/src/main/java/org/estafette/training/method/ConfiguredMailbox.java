@@ -7,6 +7,7 @@ import org.estafette.algorithm.mailbox.MailboxProvider;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.UserClasses;
@@ -44,11 +45,10 @@ public final class ConfiguredMailbox {
     String name = name(config);
     if (config.mailbox().isOfPeers() && !config.withoutServer()) {
       throw new ConfigException(
-          "estafette.mailbox = "
-              + name
-              + ", with strategy = "
-              + config.strategy()
-              + " (expected gossip or relay: a PeerMailbox runs in workers without a server)");
+          Texts.format(
+              "estafette.mailbox = %s, with strategy = %s (expected gossip or relay: a PeerMailbox"
+                  + " runs in workers without a server)",
+              name, config.strategy()));
     }
     if (namesClass(config)) {
       return instance(config) instanceof UpdateQueue own ? own : new FifoQueue(options);
@@ -56,10 +56,9 @@ public final class ConfiguredMailbox {
     MailboxProvider provider = MethodKind.MAILBOXES.get(name);
     if (!provider.methodInfo().strategies().contains(config.strategyKind())) {
       throw new ConfigException(
-          "estafette.mailbox = "
-              + name
-              + "; expected "
-              + MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
+          Texts.format(
+              "estafette.mailbox = %s; expected %s",
+              name, MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES)));
     }
     // "relay" and "gossip" also name queues: one for synchronous workers, one for asynchronous
     // ones. A strategy may name the other's queue only if it suits the workers' pace.
@@ -67,11 +66,10 @@ public final class ConfiguredMailbox {
         && !name.equals(config.strategyKind().toString())
         && name.equals(ConfiguredPeers.asynchronous(config) ? "relay" : "gossip")) {
       throw new ConfigException(
-          "estafette.mailbox = "
-              + name
-              + ", with strategy = "
-              + config.strategy()
-              + " (expected only one of them, as each is a method)");
+          Texts.format(
+              "estafette.mailbox = %s, with strategy = %s (expected only one of them, as each is a"
+                  + " method)",
+              name, config.strategy()));
     }
     return UserClasses.call("mailbox", name, () -> provider.create(options));
   }

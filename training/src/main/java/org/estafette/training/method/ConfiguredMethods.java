@@ -1,6 +1,5 @@
 package org.estafette.training.method;
 
-import java.util.Locale;
 import java.util.Optional;
 import org.estafette.algorithm.data.DataOrder;
 import org.estafette.algorithm.data.DataOrderProvider;
@@ -35,6 +34,7 @@ import org.estafette.algorithm.train.RoundStages;
 import org.estafette.algorithm.train.ScaledRate;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
@@ -200,13 +200,11 @@ public final class ConfiguredMethods {
         MethodKind.GRADIENT.create(gradient, GradientSource::create);
     if (source.isPresent() && chosen.choosesGradients()) {
       throw new ConfigException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "estafette.inner.gradient.source = %s with inner.optimizer = %s (expected source ="
                   + " backpropagation, or an optimizer that takes one gradient per step, such as"
                   + " sgd)",
-              gradient.name(),
-              choice.name()));
+              gradient.name(), choice.name()));
     }
     return source.<InnerOptimizer>map(own -> new EstimatedGradients(chosen, own)).orElse(chosen);
   }
@@ -221,14 +219,10 @@ public final class ConfiguredMethods {
     int steps = config.localSteps().count();
     if (config.inner().reset() && steps < period) {
       throw new ConfigException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "estafette.inner.state = reset with local-steps.count = %d (expected at least %d, or"
                   + " state = keep: %s moves some parameters only every %d steps)",
-              steps,
-              period,
-              config.inner().optimizer().name(),
-              period));
+              steps, period, config.inner().optimizer().name(), period));
     }
   }
 
@@ -311,7 +305,7 @@ public final class ConfiguredMethods {
   public static Optional<String> gainText(RunConfig config, double gain) {
     return config.server().outer().byAgreement() || !Double.isFinite(gain)
         ? Optional.empty()
-        : Optional.of(String.format(Locale.ROOT, "gain G = %.2f", gain));
+        : Optional.of(Texts.format("gain G = %.2f", gain));
   }
 
   /** The weight of a push if all workers are equally fast. */

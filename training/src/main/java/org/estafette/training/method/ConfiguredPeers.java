@@ -1,7 +1,6 @@
 package org.estafette.training.method;
 
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -20,6 +19,7 @@ import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Texts;
 import org.estafette.topology.DoubleTrees;
 import org.estafette.topology.Graph;
 import org.estafette.topology.RelayTree;
@@ -191,41 +191,32 @@ public final class ConfiguredPeers {
   public static void check(RunConfig config) {
     if (config.shards().count() < config.workers().count()) {
       throw new ConfigException(
-          "estafette.shards.count = "
-              + config.shards().count()
-              + " (expected at least workers.count = "
-              + config.workers().count()
-              + ": without a server each worker has a shard of its own)");
+          Texts.format(
+              "estafette.shards.count = %s (expected at least workers.count = %s: without a server"
+                  + " each worker has a shard of its own)",
+              config.shards().count(), config.workers().count()));
     }
     String section = config.strategyKind().toString();
     String method = kind(config).key();
     if (config.mailbox().isOfPeers() && !config.hasDefault(method)) {
       throw new ConfigException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "estafette.%s = %s, with mailbox = %s (expected only one of them, as each is a"
                   + " method)",
-              method,
-              config.peers().method().name(),
-              config.mailbox().name()));
+              method, config.peers().method().name(), config.mailbox().name()));
     }
     PeerProvider provider = provider(config);
     if (config.peers().overlap()
         && (config.peers().asynchronous() || !provider.paces().contains(Pace.OVERLAPPED))) {
       throw new ConfigException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "estafette.%s.overlap = true (expected false, unless %s.asynchronous = false and %s ="
                   + " %s)",
-              section,
-              section,
-              method,
-              methodsSupporting(config, Pace.OVERLAPPED)));
+              section, section, method, methodsSupporting(config, Pace.OVERLAPPED)));
     }
     if (config.peers().asynchronous() && !provider.paces().contains(Pace.ASYNCHRONOUS)) {
       throw new ConfigException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "estafette.%s = %s needs synchronous rounds; expected %s.asynchronous = false, or one"
                   + " of %s",
               method,

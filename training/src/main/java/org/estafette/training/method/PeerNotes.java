@@ -2,11 +2,11 @@ package org.estafette.training.method;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.RoundReceipt;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 
 /** Tells the user when a run without a server departs from its named graph or its common rounds. */
@@ -27,11 +27,10 @@ public final class PeerNotes {
     for (int place = 0; place < places.size(); place++) {
       if (!isTaken.test(place)) {
         say.accept(
-            "place "
-                + place
-                + " of topology.places is kept for a node with --key "
-                + places.get(place)
-                + ", which has not joined");
+            Texts.format(
+                "place %s of topology.places is kept for a node with --key %s, which has not"
+                    + " joined",
+                place, places.get(place)));
       }
     }
   }
@@ -46,14 +45,11 @@ public final class PeerNotes {
     repaired = !ConfiguredGraph.isAsNamed(config, live);
     if (repaired && !wasRepaired) {
       say.accept(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the %d workers that are present cannot form topology.kind = %s for this method, so"
                   + " they use the graph of workers.count = %d, repaired: it closes around missing"
                   + " workers, and attaches further ones",
-              live.size(),
-              kind,
-              config.workers().count()));
+              live.size(), kind, config.workers().count()));
     } else if (wasRepaired && !repaired) {
       say.accept("the " + live.size() + " workers form topology.kind = " + kind + " again");
     }
@@ -65,13 +61,10 @@ public final class PeerNotes {
     if (receipt.timedOut() && !timedOut) {
       timedOut = true;
       say.accept(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s has ended a round without a neighbour's message after %s s, so not all rounds are"
                   + " synchronous; raise %s.timeout if that neighbour or its line is only slow",
-              worker,
-              config.peers().timeout().toMillis() / 1e3,
-              config.strategyKind()));
+              worker, config.peers().timeout().toMillis() / 1e3, config.strategyKind()));
     }
   }
 }

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 
@@ -86,19 +87,14 @@ public final class FolderFormat {
         return false;
       }
       throw new ConfigException(
-          file
-              + " has format "
-              + format
-              + " (expected at most "
-              + CURRENT
-              + "): a later release has written this run; upgrade Estafette to open it");
+          Texts.format(
+              "%s has format %s (expected at most %s): a later release has written this run;"
+                  + " upgrade Estafette to open it",
+              file, format, CURRENT));
     }
     throw new ConfigException(
-        file
-            + " has format = "
-            + number.render(ConfigRenderOptions.concise())
-            + " (expected "
-            + CURRENT
-            + "); put back the number that Estafette wrote");
+        Texts.format(
+            "%s has format = %s (expected %s); put back the number that Estafette wrote",
+            file, number.render(ConfigRenderOptions.concise()), CURRENT));
   }
 }

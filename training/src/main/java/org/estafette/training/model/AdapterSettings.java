@@ -25,6 +25,7 @@ import org.estafette.format.model.UntrainedTokens;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
@@ -131,10 +132,9 @@ public final class AdapterSettings {
     }
     if (!tokens.isEmpty() && !ends.isEmpty()) {
       throw new ConfigException(
-          TOKENS
-              + " with an adapter on "
-              + ends.getFirst()
-              + " (expected one of the two, since PEFT cannot load both)");
+          Texts.format(
+              "%s with an adapter on %s (expected one of the two, since PEFT cannot load both)",
+              TOKENS, ends.getFirst()));
     }
   }
 

@@ -21,6 +21,7 @@ import org.estafette.format.model.StoredAdapter;
 import org.estafette.format.tokenizer.HubTokenizer;
 import org.estafette.format.tokenizer.PortableTokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
@@ -98,13 +99,12 @@ public final class BaseSettings {
     }
     if (PortableTokenizer.isGarbledBeside(own, type) && !ModelFolder.hasAdapters(folder)) {
       throw new ConfigException(
-          "the tokenizer "
-              + tokenizer(config)
-              + " is no byte-level BPE, and Transformers reads every tokenizer as one beside a"
-              + " model of the type "
-              + type
-              + ", so the trained model would get other tokens there (expected a byte-level BPE);"
-              + " make one with `tokenizer train`, or take a model of another type, such as llama");
+          Texts.format(
+              "the tokenizer %s is no byte-level BPE, and Transformers reads every tokenizer as one"
+                  + " beside a model of the type %s, so the trained model would get other tokens"
+                  + " there (expected a byte-level BPE); make one with `tokenizer train`, or take a"
+                  + " model of another type, such as llama",
+              tokenizer(config), type));
     }
     return PortableTokenizer.beside(own, type).equals(own) ? "" : type;
   }

@@ -1,7 +1,6 @@
 package org.estafette.training.model;
 
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,6 +29,8 @@ import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
@@ -82,15 +83,14 @@ public final class ConfiguredModel implements AutoCloseable {
     this.keys = keys;
     this.dataset = dataset;
     this.device = device;
-    if (!keys.adapter().isEmpty() && keys.init().isEmpty()) {
-      throw new IllegalArgumentException(
-          "model.adapter without model.init (expected the model that it adapts, or --model DIR)");
-    }
+    Require.argument(
+        keys.adapter().isEmpty() || !keys.init().isEmpty(),
+        "model.adapter without model.init (expected the model that it adapts, or --model DIR)");
     boolean pretrained = keys.kind().name().equals(PretrainedProvider.KIND);
     boolean newAdapter = pretrained && keys.lora().isPresent();
-    if (keys.adapter().isEmpty() && !keys.loraConfig().isEmpty() && !newAdapter) {
-      throw new IllegalArgumentException(AdapterSettings.CONFIG_WITHOUT_ADAPTER);
-    }
+    Require.argument(
+        !keys.adapter().isEmpty() || keys.loraConfig().isEmpty() || newAdapter,
+        AdapterSettings.CONFIG_WITHOUT_ADAPTER);
     InitialModel.checkTokenizer(config);
     this.form = pretrained ? readForm(keys) : null;
     ModelSpec plain = form == null ? describePlain() : ModelSpec.of(form);
@@ -149,12 +149,10 @@ public final class ConfiguredModel implements AutoCloseable {
 
   private static ConfigException tooLarge(ModelSection keys, long most) {
     return new ConfigException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "a tensor of the model is too large (expected at most %,d values); choose smaller sizes"
                 + " in model.%s, or a smaller --batch or --context",
-            most,
-            keys.kind().name()));
+            most, keys.kind().name()));
   }
 
   private static ModelProvider.Request request(
@@ -301,9 +299,9 @@ public final class ConfiguredModel implements AutoCloseable {
               type + " from " + (keys.init().isEmpty() ? "random weights" : keys.init()));
       text.append(keys.adapter().isEmpty() ? "" : " with " + keys.adapter());
     }
-    text.append(String.format(Locale.ROOT, ", %,d parameters", spec.base().parameters()));
+    text.append(Texts.format(", %,d parameters", spec.base().parameters()));
     if (frozen != null) {
-      text.append(String.format(Locale.ROOT, " and %,d in adapters", layout().parameters()));
+      text.append(Texts.format(" and %,d in adapters", layout().parameters()));
     }
     return text.toString();
   }

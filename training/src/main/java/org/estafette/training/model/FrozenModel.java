@@ -3,7 +3,6 @@ package org.estafette.training.model;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +22,8 @@ import org.estafette.format.model.ModelArchitecture;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
 import org.jspecify.annotations.Nullable;
@@ -56,21 +57,15 @@ public record FrozenModel(
       UnaryOperator<String> names,
       Consumer<Notice> notices) {
     LoraConfig lora = m.lora().orElseThrow();
-    if (m.init().isEmpty()) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "model.lora.rank=%d without a trained model (expected --model DIR, or model.init)",
-              lora.rank()));
-    }
-    if (!model.isLanguageModel()) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "model.lora.rank=%d with model.kind=%s (expected a language model)",
-              lora.rank(),
-              m.kind().name()));
-    }
+    Require.argument(
+        !m.init().isEmpty(),
+        "model.lora.rank=%d without a trained model (expected --model DIR, or model.init)",
+        lora.rank());
+    Require.argument(
+        model.isLanguageModel(),
+        "model.lora.rank=%d with model.kind=%s (expected a language model)",
+        lora.rank(),
+        m.kind().name());
     boolean transposed = model.transposed();
     UnaryOperator<String> modules =
         listed == null ? InitialModel.moduleNames(m, names) : listed.moduleNames();
@@ -95,7 +90,7 @@ public record FrozenModel(
     } else {
       reportUnusedKeys(config, lora, adapter, notices);
       if (!config.hasDefault("model.lora.targets") && !means(lora, layout, model)) {
-        notices.accept(Notice.caution(String.format(Locale.ROOT, KEPT, "targets", "targets")));
+        notices.accept(Notice.caution(Texts.format(KEPT, "targets", "targets")));
       }
     }
     if (config.isSet("model.lora.tokens")
@@ -156,13 +151,10 @@ public record FrozenModel(
       RunConfig config, LoraConfig lora, AdapterConfig adapter, Consumer<Notice> notices) {
     if (lora.rank() != adapter.rank()) {
       notices.accept(
-          Notice.caution(
-              String.format(
-                  Locale.ROOT, KEPT, "rank=" + lora.rank(), "rank of " + adapter.rank())));
+          Notice.caution(Texts.format(KEPT, "rank=" + lora.rank(), "rank of " + adapter.rank())));
     }
     if (lora.alpha() != adapter.alpha() && !config.hasDefault("model.lora.alpha")) {
-      notices.accept(
-          Notice.caution(String.format(Locale.ROOT, KEPT, "alpha", "alpha of " + adapter.alpha())));
+      notices.accept(Notice.caution(Texts.format(KEPT, "alpha", "alpha of " + adapter.alpha())));
     }
   }
 

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +32,7 @@ import org.estafette.format.tokenizer.HubTokenizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
@@ -194,12 +194,9 @@ public final class InitialModel {
             && folder.declaredForm().layout().equals(layout);
     if (!asDeclared && !folder.form().layout().equals(layout)) {
       throw new CheckpointException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s has a model with %s (expected %s, according to model.kind and its options)",
-              folder.path(),
-              folder.form().layout(),
-              layout));
+              folder.path(), folder.form().layout(), layout));
     }
   }
 

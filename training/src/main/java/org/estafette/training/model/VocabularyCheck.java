@@ -2,7 +2,6 @@ package org.estafette.training.model;
 
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -15,6 +14,7 @@ import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 
@@ -37,11 +37,9 @@ public final class VocabularyCheck {
       return;
     }
     String sizes =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "the tokenizer has %,d tokens, but the model has embeddings for %,d",
-            tokenizer.vocabulary(),
-            rows);
+            tokenizer.vocabulary(), rows);
     List<Integer> surplus = IntStream.range(rows, tokenizer.vocabulary()).boxed().toList();
     List<Integer> lacking = surplus.stream().filter(used(data)::get).toList();
     if (lacking.isEmpty()) {

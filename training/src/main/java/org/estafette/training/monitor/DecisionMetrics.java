@@ -3,6 +3,7 @@ package org.estafette.training.monitor;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.Metric;
 
 /** Converts decisions about rounds and workers to metrics. */
@@ -90,11 +91,10 @@ public final class DecisionMetrics {
         at,
         w.worker().toString(),
         Metric.Kind.NOTE,
-        w.steps()
-            + " local steps ("
-            + w.tokens()
-            + " tokens) no longer count and are assigned again, because a part of them has not"
-            + " reached the model",
+        Texts.format(
+            "%s local steps (%s tokens) no longer count and are assigned again, because a part of"
+                + " them has not reached the model",
+            w.steps(), w.tokens()),
         w.incarnation(),
         w.steps());
   }
@@ -104,13 +104,9 @@ public final class DecisionMetrics {
         at,
         w.worker().toString(),
         Metric.Kind.NOTE,
-        w.steps()
-            + " local steps ("
-            + w.tokens()
-            + " tokens) of round "
-            + w.round()
-            + " were discarded: "
-            + w.reason(),
+        Texts.format(
+            "%s local steps (%s tokens) of round %s were discarded: %s",
+            w.steps(), w.tokens(), w.round(), w.reason()),
         w.incarnation(),
         w.steps());
   }
@@ -120,11 +116,10 @@ public final class DecisionMetrics {
         at,
         r.worker(),
         Metric.Kind.NOTE,
-        "neighbours are now "
-            + r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", "))
-            + " (epoch "
-            + r.generation()
-            + ")");
+        Texts.format(
+            "neighbours are now %s (epoch %s)",
+            r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", ")),
+            r.generation()));
   }
 
   private static Metric.WorkerEvent line(

@@ -5,7 +5,6 @@ import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.scheduler.Transfer;
 import org.estafette.channel.ReceiveWindow;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,8 +96,7 @@ public final class LineAdvice {
       double seconds =
           slow.stream().mapToDouble(use -> use.exchange().seconds()).max().orElseThrow();
       say.accept(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the run is held back by %s: %s, and an exchange takes as long as %.1f steps of the"
                   + " fastest worker; %s would help",
               found.subject(),
@@ -138,8 +137,7 @@ public final class LineAdvice {
         ofCoordinator > ofWorker
             ? "the coordinator's processor"
             : (slow.size() == 1 ? "the processor of " : "the processors of ") + names(slow),
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "copying, encoding and adding an update takes %.2g s",
             Math.max(ofWorker, ofCoordinator)),
         "more free cores or fewer trained parameters, as with LoRA,");
@@ -156,12 +154,9 @@ public final class LineAdvice {
     }
     return new Finding(
         ofWorker > 0 ? "the socket buffer of " + use.worker() : "the coordinator's socket buffer",
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "its %d KiB let only %s through a round trip of %.0f ms",
-            window >> 10,
-            megabits(most),
-            1e3 * line.roundTrip()),
+            window >> 10, megabits(most), 1e3 * line.roundTrip()),
         ReceiveWindow.REMEDY + " on that machine");
   }
 
@@ -180,7 +175,7 @@ public final class LineAdvice {
           distant.stream().mapToDouble(use -> use.line().roundTrip()).max().orElseThrow();
       return new Finding(
           "the distance to " + names(distant),
-          String.format(Locale.ROOT, "a round trip takes %.2g s", longest),
+          Texts.format("a round trip takes %.2g s", longest),
           "a larger batch or a coordinator near the workers");
     }
     double least =

@@ -13,6 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.estafette.algorithm.PeerId;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.CurveThinning;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.NumberFormats;
@@ -475,12 +477,9 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         Double silent = statistics.overdue(at);
         if (silent != null) {
           warnings.add(
-              worker
-                  + " on "
-                  + statistics.place()
-                  + " is overdue: no push for "
-                  + Math.round(silent)
-                  + " s");
+              Texts.format(
+                  "%s on %s is overdue: no push for %s s",
+                  worker, statistics.place(), Math.round(silent)));
         }
       });
     }
@@ -520,9 +519,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   @Override
   public synchronized MetricsHistory history(int points) {
-    if (points < 2) {
-      throw new IllegalArgumentException("points=" + points + " (expected >= 2)");
-    }
+    Require.argument(points >= 2, "points=%s (expected >= 2)", points);
     List<Metric.ProgressPoint> all = new ArrayList<>(curve);
     double newest = all.isEmpty() ? Double.NEGATIVE_INFINITY : all.getLast().seconds();
     monitor.unwrittenPoints().stream().filter(p -> p.seconds() > newest).forEach(all::add);

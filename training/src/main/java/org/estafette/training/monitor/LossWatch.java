@@ -1,7 +1,7 @@
 package org.estafette.training.monitor;
 
-import java.util.Locale;
 import java.util.Optional;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.summary.Trend;
 import org.estafette.training.record.summary.Verdict;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ public final class LossWatch {
     training =
         highRounds < ROUNDS
             ? ""
-            : String.format(Locale.ROOT, "training loss has risen from %.3f to %.3f", from, loss);
+            : Texts.format("training loss has risen from %.3f to %.3f", from, loss);
     if (highRounds >= ROUNDS) {
       health.alarmed();
     }

@@ -1,7 +1,6 @@
 package org.estafette.training.monitor;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -18,6 +17,7 @@ import org.estafette.device.DeviceUse;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultEvent;
 import org.estafette.fault.FaultKind;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.EventTopic;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.RewardProgress;
@@ -456,12 +456,10 @@ public final class RunMonitor {
           at,
           Metric.RunKind.NOTE,
           EventTopic.WARNING.text(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "the workers' latest rounds are not in their last mean, so the run goes back from"
                       + " step %,d to step %,d",
-                  work.localSteps(),
-                  mean.steps())));
+                  work.localSteps(), mean.steps())));
     }
     // The mean may also have rounds that were withdrawn after it was taken.
     if (lost != 0 || work.version() != mean.rounds()) {
@@ -664,13 +662,9 @@ public final class RunMonitor {
       event(
           at,
           Metric.RunKind.NOTE,
-          "some figures of "
-              + worker
-              + " are not shown (expected at most "
-              + Figures.MOST
-              + " names in a run, each "
-              + Figures.NAMES
-              + ")");
+          Texts.format(
+              "some figures of %s are not shown (expected at most %s names in a run, each %s)",
+              worker, Figures.MOST, Figures.NAMES));
     }
   }
 

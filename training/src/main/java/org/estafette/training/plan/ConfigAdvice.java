@@ -1,9 +1,9 @@
 package org.estafette.training.plan;
 
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 
@@ -24,8 +24,7 @@ public final class ConfigAdvice {
       notices.accept(
           Notice.of(
               Label.ADVICE,
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "outer.rule = %s: tune inner.rate and outer.rate together; the best values"
                       + " differ from rule to rule",
                   rule)));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.algorithm.loss.Dpo;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.StreamSection;
 
@@ -29,11 +30,10 @@ final class Limits {
                 .filter(key -> !config.hasDefault(key))
                 .findFirst()
                 .map(key ->
-                    key
-                        + " with a streamed text, of which all workers share all in one order"
-                        + " (expected no "
-                        + key
-                        + ", or data.stream = off)"));
+                    Texts.format(
+                        "%s with a streamed text, of which all workers share all in one order"
+                            + " (expected no %s, or data.stream = off)",
+                        key, key)));
   }
 
   static Optional<String> formOfData(RunPlan plan) {

@@ -1,7 +1,7 @@
 package org.estafette.training.plan;
 
-import java.util.Locale;
 import java.util.Objects;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +31,7 @@ public record PlanRefusal(
         other,
         why,
         lack,
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%s with %s: %s, but %s (expected %s, or %s)",
             own.setting().apply(config),
             lacking.setting().apply(config),

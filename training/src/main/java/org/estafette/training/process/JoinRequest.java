@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 
 /**
  * The first message from a training process.
@@ -62,11 +63,9 @@ record JoinRequest(
     int version = message.path("join").asInt();
     if (version != VERSION) {
       throw new IllegalArgumentException(
-          "speaks version "
-              + message.path("join")
-              + " of the protocol (expected "
-              + VERSION
-              + "; is its client from this release?)");
+          Texts.format(
+              "speaks version %s of the protocol (expected %s; is its client from this release?)",
+              message.path("join"), VERSION));
     }
     List<Tensor> tensors = new ArrayList<>();
     Set<String> names = new HashSet<>();

@@ -16,8 +16,8 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Map;
+import org.estafette.notice.Texts;
 
 /** The connection to a process: one line of JSON per message. Used by one thread. */
 final class ProcessLink implements AutoCloseable {
@@ -116,8 +116,7 @@ final class ProcessLink implements AutoCloseable {
   }
 
   static SocketTimeoutException hangs(double seconds) {
-    return new SocketTimeoutException(
-        String.format(Locale.ROOT, "hangs: no answer in %.0f s", seconds));
+    return new SocketTimeoutException(Texts.format("hangs: no answer in %.0f s", seconds));
   }
 
   /**

@@ -5,9 +5,9 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.Locale;
 import org.estafette.channel.ShmCheck;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +52,7 @@ final class SharedVectors implements AutoCloseable {
     ShmCheck space = ShmCheck.of(ShmCheck.sharedMemory(), 2 * stride);
     if (!space.enough()) {
       throw ProcessFailure.lost(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s: %.0f MiB free (expected >= %.0f MiB for the parameters that a process and its"
                   + " worker exchange); %s",
               space.place(),

@@ -3,10 +3,10 @@ package org.estafette.training.process;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 
 /**
@@ -87,8 +87,7 @@ record VisibleGpus(String kind, Map<String, String> environment) {
   private ConfigException notVisible(int index, String variable) {
     int count = cards(variable).size();
     return new ConfigException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "the device %s:%d is not among the GPUs of %s=%s (expected %s); change --device or that"
                 + " variable",
             kind,

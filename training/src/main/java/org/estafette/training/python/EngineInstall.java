@@ -18,6 +18,7 @@ import org.estafette.format.hub.PackageIndex;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.ProgressPrinter;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Gpu;
 import org.estafette.platform.Platform;
@@ -125,12 +126,11 @@ public final class EngineInstall {
       lines.add(
           Notice.of(
               Label.SIZE,
-              "about "
-                  + Sizes.bytes(choice.size().download())
-                  + " to download, and "
-                  + Sizes.bytes(choice.size().disk())
-                  + " on the disk"
-                  + (free > 0 ? ", which has " + Sizes.bytes(free) + " free" : "")));
+              Texts.format(
+                  "about %s to download, and %s on the disk%s",
+                  Sizes.bytes(choice.size().download()),
+                  Sizes.bytes(choice.size().disk()),
+                  free > 0 ? ", which has " + Sizes.bytes(free) + " free" : "")));
     }
     return lines;
   }
@@ -188,14 +188,10 @@ public final class EngineInstall {
     // Some network file systems report no size at all.
     if (free > 0 && needed > free) {
       throw new IOException(
-          "the engine needs about "
-              + Sizes.bytes(needed)
-              + ", but the disk of "
-              + cache.folder()
-              + " has "
-              + Sizes.bytes(free)
-              + " free; make room, or name another folder in "
-              + UserCache.VARIABLE);
+          Texts.format(
+              "the engine needs about %s, but the disk of %s has %s free; make room, or name"
+                  + " another folder in %s",
+              Sizes.bytes(needed), cache.folder(), Sizes.bytes(free), UserCache.VARIABLE));
     }
   }
 
@@ -208,13 +204,9 @@ public final class EngineInstall {
       Files.createDirectories(folder.setup());
     } catch (IOException e) {
       throw new IOException(
-          "cannot write in "
-              + cache.folder()
-              + " ("
-              + UserCache.reason(e)
-              + "); "
-              + UserCache.VARIABLE
-              + " can name another folder",
+          Texts.format(
+              "cannot write in %s (%s); %s can name another folder",
+              cache.folder(), UserCache.reason(e), UserCache.VARIABLE),
           e);
     }
     Runnable waiting =
@@ -290,11 +282,11 @@ public final class EngineInstall {
         steps.run(uv.withSystemPython(), () -> {});
       } catch (InstallSteps.Failed system) {
         throw new IOException(
-            "Python could not be fetched, and the system has none (expected "
-                + Uv.OTHER_PYTHONS
-                + "):\n"
-                + own.getMessage()
-                + "\nInstall one, or name a mirror in UV_PYTHON_INSTALL_MIRROR",
+            Texts.format(
+                "Python could not be fetched, and the system has none (expected %s):\n"
+                    + "%s\n"
+                    + "Install one, or name a mirror in UV_PYTHON_INSTALL_MIRROR",
+                Uv.OTHER_PYTHONS, own.getMessage()),
             system);
       }
       String reason = String.valueOf(own.getMessage()).lines().toList().getLast().strip();

@@ -13,6 +13,7 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.estafette.cache.Cache;
 import org.estafette.cache.UserCache;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Tools;
 import org.estafette.training.config.PlainCause;
@@ -59,11 +60,10 @@ public final class EnginePython {
           seen.isEmpty()
               ? "there is no Python in an active environment or on the PATH"
               : seen.stream().map(Interpreter::describe).collect(Collectors.joining("; "));
-      return "the PyTorch engine is not installed: "
-          + looked
-          + ". `estafette engine install` installs it, or "
-          + VARIABLE
-          + " names a Python that has the libraries";
+      return Texts.format(
+          "the PyTorch engine is not installed: %s. `estafette engine install` installs it, or %s"
+              + " names a Python that has the libraries",
+          looked, VARIABLE);
     }
   }
 

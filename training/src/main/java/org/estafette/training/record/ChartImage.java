@@ -5,8 +5,8 @@ import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Chart} of lines and bands as SVG, for papers and for pages that run no scripts. */
@@ -144,7 +144,7 @@ public final class ChartImage {
   }
 
   private static String point(double x, double y) {
-    return String.format(Locale.ROOT, "%.1f,%.1f", x, y);
+    return Texts.format("%.1f,%.1f", x, y);
   }
 
   private void line(List<String> points, String colour, int width, String dashes) {
@@ -160,12 +160,8 @@ public final class ChartImage {
 
   private void text(double x, double y, String anchor, String words) {
     svg.append(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "<text x='%.1f' y='%.1f' text-anchor='%s'>%s</text>\n",
-            x,
-            y,
-            anchor,
-            Html.escape(words)));
+            x, y, anchor, Html.escape(words)));
   }
 }

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,11 +85,9 @@ public final class LongWait {
     } else if (now - began >= due || !reported.isEmpty()) {
       long seconds = TimeUnit.NANOSECONDS.toSeconds(now - began);
       reported =
-          "for "
-              + what
-              + " ("
-              + (seconds < 60 ? seconds + " s" : NumberFormats.duration(seconds))
-              + " so far)";
+          Texts.format(
+              "for %s (%s so far)",
+              what, seconds < 60 ? seconds + " s" : NumberFormats.duration(seconds));
       if (now - began >= due) {
         due = GROWTH * (now - began);
         screen.accept(Notice.of(Label.WAITING, reported));

@@ -3,6 +3,7 @@ package org.estafette.training.record;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Formats numbers for users, in the same way for reports and the terminal. */
@@ -16,7 +17,7 @@ public final class NumberFormats {
     }
     double size = Math.abs(value);
     if (size < 99_999.5) {
-      return String.format(Locale.ROOT, "%,.0f", value);
+      return Texts.format("%,.0f", value);
     }
     return scaled(value);
   }
@@ -50,16 +51,12 @@ public final class NumberFormats {
     if (value == null || value.isNaN()) {
       return "–";
     }
-    return Math.abs(value) < 1000
-        ? String.format(Locale.ROOT, "%.4f", value)
-        : String.format(Locale.ROOT, "%.3g", value);
+    return Math.abs(value) < 1000 ? Texts.format("%.4f", value) : Texts.format("%.3g", value);
   }
 
   /** A share such as 54.1 %, or a dash. */
   public static String percent(@Nullable Double share) {
-    return share == null || share.isNaN()
-        ? "–"
-        : String.format(Locale.ROOT, "%.1f %%", 100 * share);
+    return share == null || share.isNaN() ? "–" : Texts.format("%.1f %%", 100 * share);
   }
 
   /** For example 0.42 s, 8.4 s, 3 min 20 s, 1 h 02 min. */
@@ -68,19 +65,19 @@ public final class NumberFormats {
       return "–";
     }
     if (seconds < 1) {
-      return String.format(Locale.ROOT, "%.2f s", seconds);
+      return Texts.format("%.2f s", seconds);
     }
     if (seconds < 59.95) {
-      return String.format(Locale.ROOT, "%.1f s", seconds);
+      return Texts.format("%.1f s", seconds);
     }
     long rounded = Math.round(seconds);
     if (rounded < 3600) {
-      return String.format(Locale.ROOT, "%d min %02d s", rounded / 60, rounded % 60);
+      return Texts.format("%d min %02d s", rounded / 60, rounded % 60);
     }
     if (rounded < 48 * 3600) {
-      return String.format(Locale.ROOT, "%d h %02d min", rounded / 3600, rounded / 60 % 60);
+      return Texts.format("%d h %02d min", rounded / 3600, rounded / 60 % 60);
     }
-    return String.format(Locale.ROOT, "%d d %d h", rounded / 86_400, rounded / 3600 % 24);
+    return Texts.format("%d d %d h", rounded / 86_400, rounded / 3600 % 24);
   }
 
   /** For an estimate, which does not know the seconds of an hour: 40 s, 7 min, 2.5 h, 120 h. */
@@ -101,6 +98,6 @@ public final class NumberFormats {
 
   /** Bytes in GiB. */
   static String gibibytes(long bytes) {
-    return String.format(Locale.ROOT, "%.0f GiB", bytes / (double) (1L << 30));
+    return Texts.format("%.0f GiB", bytes / (double) (1L << 30));
   }
 }

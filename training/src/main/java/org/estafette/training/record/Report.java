@@ -7,13 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.algorithm.reward.RewardFigures;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.StrategyWords;
 import org.estafette.training.record.summary.FindingKind;
 import org.estafette.training.record.summary.FineTuneResult;
@@ -65,9 +66,7 @@ public final class Report {
 
   /** The HTML of a report. No run at all is an {@link IllegalArgumentException}. */
   static String html(List<FolderContents> runs) {
-    if (runs.isEmpty()) {
-      throw new IllegalArgumentException("runs=0 (expected at least one)");
-    }
+    Require.argument(!runs.isEmpty(), "runs=0 (expected at least one)");
     return new Report(distinctNames(runs), PreviousRun.NONE, null).html();
   }
 
@@ -336,14 +335,14 @@ public final class Report {
     List<Metric.PushRecord> newest = ReportData.newestPushes(run);
     long shown = newest.stream().mapToLong(Metric.PushRecord::count).sum();
     if (pushes > shown) {
-      text += String.format(Locale.ROOT, " The last %,d of %,d pushes.", shown, pushes);
+      text += Texts.format(" The last %,d of %,d pushes.", shown, pushes);
     }
     if (shown > newest.size()) {
       text += " In a run this long, a bar may stand for several rounds.";
     }
     int workers = ReportData.workers(run).size();
     if (workers > ReportData.MAX_LANES) {
-      text += String.format(Locale.ROOT, " %d of %,d workers.", ReportData.MAX_LANES, workers);
+      text += Texts.format(" %d of %,d workers.", ReportData.MAX_LANES, workers);
     }
     return text;
   }
@@ -375,11 +374,9 @@ public final class Report {
     if (omitted + run.omittedEvents() > 0) {
       // The last events are the most useful ones: why a run ended, or which worker is missing.
       page.text(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               " The last %,d; %,d earlier ones are omitted.",
-              MAX_EVENTS,
-              omitted + run.omittedEvents()));
+              MAX_EVENTS, omitted + run.omittedEvents()));
     }
     page.raw("</p>");
     if (events.isEmpty()) {
@@ -422,7 +419,7 @@ public final class Report {
   }
 
   private static List<String> outcome(String outcome, String reason, long count, long total) {
-    String share = total == 0 ? "–" : String.format(Locale.ROOT, "%.1f %%", 100.0 * count / total);
+    String share = total == 0 ? "–" : Texts.format("%.1f %%", 100.0 * count / total);
     return List.of(outcome, Html.escape(reason), NumberFormats.count(count), share);
   }
 

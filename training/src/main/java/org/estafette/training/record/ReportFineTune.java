@@ -1,6 +1,7 @@
 package org.estafette.training.record;
 
 import java.util.Objects;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.summary.FineTuneResult;
 import org.estafette.training.record.summary.Summary;
 import org.estafette.training.record.summary.Verdict;
@@ -33,11 +34,9 @@ final class ReportFineTune {
               best.score() != null
                   ? "The highest held-out score of a trained model was "
                       + RewardText.score(best.score())
-                  : " It was lowest, at "
-                      + NumberFormats.loss(best.loss())
-                      + ", after "
-                      + NumberFormats.count(best.tokens())
-                      + " tokens")
+                  : Texts.format(
+                      " It was lowest, at %s, after %s tokens",
+                      NumberFormats.loss(best.loss()), NumberFormats.count(best.tokens())))
           .raw(". That model is in <code>")
           .text(best.checkpoint())
           .raw("</code>, and commands take it as <code>")

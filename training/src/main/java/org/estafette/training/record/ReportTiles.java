@@ -1,11 +1,11 @@
 package org.estafette.training.record;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.StrategyWords;
 import org.estafette.training.config.setting.ConfigException;
@@ -139,7 +139,7 @@ final class ReportTiles {
     tile(
         page,
         "Staleness",
-        String.format(Locale.ROOT, "%.2f", staleness().mean()),
+        Texts.format("%.2f", staleness().mean()),
         "mean; max " + staleness().max());
     gain().ifPresent(gain -> tile(page, "Gain G", gain, "K·w·lr/(1−β)"));
   }
@@ -148,7 +148,7 @@ final class ReportTiles {
     tile(
         page,
         "Consensus distance",
-        e.consensus() == null ? "–" : String.format(Locale.ROOT, "%.3g", e.consensus()),
+        e.consensus() == null ? "–" : Texts.format("%.3g", e.consensus()),
         "√ mean ‖x̄ − xᵢ‖²");
     tile(
         page,
@@ -209,7 +209,7 @@ final class ReportTiles {
         NumberFormats.count(rate()),
         NumberFormats.count(pushes.accepted() + pushes.merged()),
         NumberFormats.count(pushes.refusals()),
-        String.format(Locale.ROOT, "%.2f / %d", staleness().mean(), staleness().max()),
+        Texts.format("%.2f / %d", staleness().mean(), staleness().max()),
         gain().orElse("–"));
   }
 
@@ -278,7 +278,7 @@ final class ReportTiles {
   private Optional<String> gain() {
     return summary == null || !Double.isFinite(summary.gain()) || weighsByAgreement()
         ? Optional.empty()
-        : Optional.of(String.format(Locale.ROOT, "%.3g", summary.gain()));
+        : Optional.of(Texts.format("%.3g", summary.gain()));
   }
 
   private boolean weighsByAgreement() {

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.summary.AnswerShares;
 import org.estafette.training.record.summary.FineTuneResult;
 import org.estafette.training.record.summary.Summary;
@@ -111,7 +112,7 @@ final class ReportWorkers {
         NumberFormats.percent(m.share()),
         m.answers() == 0
             ? "–"
-            : String.format(Locale.ROOT, "%.2f / %d", m.staleness().mean(), m.staleness().max()),
+            : Texts.format("%.2f / %d", m.staleness().mean(), m.staleness().max()),
         m.dropped().isEmpty() ? "none" : Html.escape(ShareText.dropped(m)));
   }
 

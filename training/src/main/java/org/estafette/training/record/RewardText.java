@@ -2,11 +2,11 @@ package org.estafette.training.record;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.reward.RewardFigures;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.summary.TaskScore;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,7 @@ public final class RewardText {
 
   /** Three decimals, or a dash. */
   public static String reward(double value) {
-    return Double.isNaN(value) ? "–" : String.format(Locale.ROOT, "%.3f", value);
+    return Double.isNaN(value) ? "–" : Texts.format("%.3f", value);
   }
 
   /** A score without its interval, or a dash. */

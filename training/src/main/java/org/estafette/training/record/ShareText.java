@@ -2,9 +2,9 @@ package org.estafette.training.record;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.summary.AnswerShares;
 
 /** Words for the machines' shares of the answers, in the terminal and the report. */
@@ -22,7 +22,7 @@ public final class ShareText {
       lines.add(
           m.name()
               + " ".repeat(width - m.name().length())
-              + String.format(Locale.ROOT, " %3.0f %%", 100 * m.share())
+              + Texts.format(" %3.0f %%", 100 * m.share())
               + (lines.isEmpty() ? " of " + whole : "")
               + (m.dropped().isEmpty() ? "" : "; answers dropped: " + dropped(m))
               + (m.role().equals("trains") ? "" : "; " + role(m)));
@@ -37,11 +37,9 @@ public final class ShareText {
   static Optional<String> together(AnswerShares shares) {
     return Optional.ofNullable(shares.relativeRate())
         .map(rate ->
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "about %.1f times as many answers per second as %s alone",
-                rate,
-                shares.machines().getFirst().name()));
+                rate, shares.machines().getFirst().name()));
   }
 
   static String role(AnswerShares.Machine machine) {

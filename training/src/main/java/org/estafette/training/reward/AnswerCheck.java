@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.format.chat.Question;
+import org.estafette.notice.Texts;
 import org.estafette.training.score.Grades;
 import org.estafette.training.score.Problems;
 
@@ -44,11 +45,9 @@ record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
       }
       int most = problems.answerTokens(question, tokens);
       if (tokens.length != Math.min(most, problems.parser().untilStop(tokens).length + 1)) {
-        return "an answer has "
-            + tokens.length
-            + " tokens (expected it to end with its first stop token, or after "
-            + most
-            + ")";
+        return Texts.format(
+            "an answer has %s tokens (expected it to end with its first stop token, or after %s)",
+            tokens.length, most);
       }
     }
     return "";
@@ -60,13 +59,9 @@ record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
   String ofClaim(SampledGroup group, Grades grades) {
     for (int i = 0; i < group.claimed().size(); i++) {
       if (Math.abs(group.claimed().get(i) - grades.total()[i]) > 0) {
-        return "it claims the reward "
-            + group.claimed().get(i)
-            + " for an answer to problem "
-            + group.problem()
-            + " (expected "
-            + grades.total()[i]
-            + ")";
+        return Texts.format(
+            "it claims the reward %s for an answer to problem %s (expected %s)",
+            group.claimed().get(i), group.problem(), grades.total()[i]);
       }
     }
     return "";

@@ -6,7 +6,6 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -15,6 +14,7 @@ import org.estafette.algorithm.reward.Group;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.PlainText;
 import org.estafette.training.score.Answer;
 import org.estafette.training.score.Rewards;
@@ -121,16 +121,10 @@ final class Diagnosis {
     Arrays.fill(rewards, judged.length, rewards.length, lowest);
     double mean = Arrays.stream(rewards).sum() / rewards.length;
     return Arrays.stream(rewards).allMatch(reward -> reward == 0 || reward == 1)
-        ? String.format(
-            Locale.ROOT,
-            "%.0f %% of the first %,d sampled answers are right",
-            100 * mean,
-            rewards.length)
-        : String.format(
-            Locale.ROOT,
-            "the first %,d sampled answers have a mean reward of %.3g",
-            rewards.length,
-            mean);
+        ? Texts.format(
+            "%.0f %% of the first %,d sampled answers are right", 100 * mean, rewards.length)
+        : Texts.format(
+            "the first %,d sampled answers have a mean reward of %.3g", rewards.length, mean);
   }
 
   private void checkAnswers(List<Answer> all) {
@@ -143,8 +137,7 @@ final class Diagnosis {
       caution(
           Finding.CUT_OFF,
           () ->
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "most answers are cut off: %,d of the last %,d, after up to %,d tokens; if they"
                       + " need to end, raise --answer-tokens, or ask for a short answer in the"
                       + " prompt",
@@ -159,13 +152,12 @@ final class Diagnosis {
       caution(
           Finding.COLLAPSED,
           () ->
-              "the model has collapsed to one answer, which it gave to each of the last "
-                  + WINDOW
-                  + " problems: "
-                  + quoted(first)
-                  + "\n"
-                  + "check whether the reward favours it; otherwise lower --lr, raise"
-                  + " --temperature, or set rewards.beta");
+              Texts.format(
+                  "the model has collapsed to one answer, which it gave to each of the last %s"
+                      + " problems: %s\n"
+                      + "check whether the reward favours it; otherwise lower --lr, raise"
+                      + " --temperature, or set rewards.beta",
+                  WINDOW, quoted(first)));
     }
   }
 
@@ -189,15 +181,13 @@ final class Diagnosis {
       caution(
           Finding.STALLED,
           () ->
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "the model has stopped exploring: the last %,d problems taught nothing, and for"
                       + " %,d of them it only repeated one wrong answer\n"
                       + "if the score stays where it is, check that a right answer earns a reward,"
                       + " or fine-tune on examples first; plain GRPO may also need rewards.method ="
                       + " redraw",
-                  equalGroups,
-                  stuckGroups));
+                  equalGroups, stuckGroups));
     }
   }
 

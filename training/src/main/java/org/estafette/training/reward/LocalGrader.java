@@ -2,12 +2,12 @@ package org.estafette.training.reward;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.score.Answer;
 import org.estafette.training.score.Grades;
 import org.estafette.training.score.Problems;
@@ -131,14 +131,11 @@ final class LocalGrader implements Grader {
       if (isPowerOfTen(++stepsWithFailure)) {
         notices.accept(
             Notice.caution(
-                    String.format(
-                        Locale.ROOT,
+                    Texts.format(
                         "%s\n"
                             + "training goes on; failures have left %,d of %,d answers without a"
                             + " reward",
-                        grades.failure(),
-                        failedAnswers,
-                        answers))
+                        grades.failure(), failedAnswers, answers))
                 .aligned());
       }
     }

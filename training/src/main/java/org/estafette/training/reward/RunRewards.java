@@ -1,7 +1,6 @@
 package org.estafette.training.reward;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -21,6 +20,7 @@ import org.estafette.format.chat.Question;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.EvaluationSection;
@@ -162,25 +162,20 @@ public final class RunRewards implements RewardTask {
     notices.accept(
         Notice.of(
             Label.REWARD,
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "an answer may have up to %,d tokens (--answer-tokens), %s",
-                most(problems::wantedTokens),
-                problems.limit().reason())));
+                most(problems::wantedTokens), problems.limit().reason())));
     if (most(problems::reasonedTokens) > size.answerTokens()) {
       notices.accept(
           Notice.of(
               Label.CONTINUED,
-              String.format(
-                  Locale.ROOT,
-                  "one that begins to reason may have %,d",
-                  most(problems::reasonedTokens))));
+              Texts.format(
+                  "one that begins to reason may have %,d", most(problems::reasonedTokens))));
     }
     if (!cramped.isEmpty()) {
       notices.accept(
           Notice.caution(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "the context of %,d tokens (--context) leaves less room than that for %,d of %,d"
                       + " problems; the first is in %s",
                   config.model().context(),
@@ -200,12 +195,10 @@ public final class RunRewards implements RewardTask {
         && problems.questions().stream().allMatch(question -> question.answer().length > limit)) {
       notices.accept(
           Notice.caution(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "no expected answer ends within --answer-tokens %d, and an answer that is cut off"
                       + " counts as wrong; with its stop token, the longest has %,d tokens",
-                  limit,
-                  most(question -> question.answer().length))));
+                  limit, most(question -> question.answer().length))));
     }
   }
 

@@ -5,6 +5,7 @@ import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.memory.Footprint;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.ModelSection;
@@ -97,11 +98,9 @@ public final class MachinePlanner {
     return least.need().gpu() <= machine.gpuFree()
         ? Optional.empty()
         : Optional.of(
-            "the GPU is too small: "
-                + MemoryNeed.gigabytes(least.need().gpu())
-                + " are needed and "
-                + MemoryNeed.gigabytes(machine.gpuFree())
-                + " are free");
+            Texts.format(
+                "the GPU is too small: %s are needed and %s are free",
+                MemoryNeed.gigabytes(least.need().gpu()), MemoryNeed.gigabytes(machine.gpuFree())));
   }
 
   private Optional<OtherFit> asked() {

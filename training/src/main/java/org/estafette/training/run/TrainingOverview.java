@@ -4,7 +4,6 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -16,6 +15,7 @@ import org.estafette.algorithm.data.TokenDataset;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.format.data.file.Phrases;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.rule.Tuning;
 import org.estafette.training.config.section.RewardsSection;
@@ -120,8 +120,7 @@ public final class TrainingOverview {
     }
     facts.put(
         "training",
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%s, %d local %s (%s)",
             optimizer(),
             config.localSteps().count(),
@@ -175,11 +174,9 @@ public final class TrainingOverview {
   private String step() {
     int sequences = config.model().stepBatch();
     String step =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%s with a context of %,d tokens",
-            Phrases.count(sequences, "sequence"),
-            config.model().context());
+            Phrases.count(sequences, "sequence"), config.model().context());
     if (!(dataset instanceof ExampleDataset packed)) {
       return step;
     }
@@ -188,18 +185,13 @@ public final class TrainingOverview {
     double each =
         (pairs ? 2 : 1)
             * packed.examples().training().stream().mapToInt(Example::length).average().orElse(1);
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%s; on average %.1f %s of %,.0f tokens",
-        step,
-        tokens / each,
-        pairs ? "pairs" : "examples",
-        each);
+        step, tokens / each, pairs ? "pairs" : "examples", each);
   }
 
   private String step(RewardTask.Size size) {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%s × %,d answers of at most %,d tokens, at temperature %s",
         Phrases.count(size.problems(), "problem"),
         size.group(),
@@ -229,18 +221,12 @@ public final class TrainingOverview {
     long problems = budget.steps() * config.model().stepBatch();
     String amount =
         config.rewards().enabled()
-            ? String.format(
-                Locale.ROOT,
-                "%,d answers to %,d problems",
-                problems * config.rewards().group(),
-                problems)
-            : String.format(
-                Locale.ROOT,
+            ? Texts.format(
+                "%,d answers to %,d problems", problems * config.rewards().group(), problems)
+            : Texts.format(
                 "%,d %s",
-                config.tokens(),
-                dataset.newBatch(1) instanceof Batch.Tokens ? "tokens" : "rows");
-    return String.format(
-        Locale.ROOT,
+                config.tokens(), dataset.newBatch(1) instanceof Batch.Tokens ? "tokens" : "rows");
+    return Texts.format(
         "%s %s over the data: %s in %,d steps%s",
         count,
         count.equals("1") ? "pass" : "passes",
@@ -276,7 +262,6 @@ public final class TrainingOverview {
     long steps = Math.ceilDiv(budget.steps(), round) * (long) round;
     return steps - budget.steps() <= Math.max(1, budget.steps() / 100)
         ? ""
-        : String.format(
-            Locale.ROOT, ", but whole rounds of %,d steps make it at least %,d", round, steps);
+        : Texts.format(", but whole rounds of %,d steps make it at least %,d", round, steps);
   }
 }

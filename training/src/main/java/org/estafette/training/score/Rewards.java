@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -13,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.format.chat.Question;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.EvaluationSection;
@@ -80,15 +80,12 @@ public final class Rewards implements Judge {
         Question first = problems.questions().getFirst();
         throw PlainCause.attach(
             new ConfigException(
-                "--reward "
-                    + part.name()
-                    + " suits no problem: the expected answer in "
-                    + VisibleText.of(first.place())
-                    + " has "
-                    + lack.apply(first)
-                    + " (expected one to compare with); name its field with --fields"
-                    + " completion=FIELD. Only FILE.py:FUNCTION and a regex:PATTERN without a"
-                    + " capturing group need none"),
+                Texts.format(
+                    "--reward %s suits no problem: the expected answer in %s has %s (expected one"
+                        + " to compare with); name its field with --fields completion=FIELD. Only"
+                        + " FILE.py:FUNCTION and a regex:PATTERN without a capturing group need"
+                        + " none",
+                    part.name(), VisibleText.of(first.place()), lack.apply(first))),
             "a reward suits none of its problems");
       }
     }
@@ -159,14 +156,11 @@ public final class Rewards implements Judge {
     }
     if (grading.failedPenalty) {
       throw fatal(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s\n"
                   + "It has failed for %,d of %,d answers. Since this reward can be negative,"
                   + " counting them as 0 might raise the score; return a number for every answer.",
-              grades.failure(),
-              grades.failed().cardinality(),
-              answers.size()));
+              grades.failure(), grades.failed().cardinality(), answers.size()));
     }
     grades.failure().lines().forEach(output);
     return new Marked(

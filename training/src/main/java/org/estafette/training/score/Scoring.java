@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.chat.ChatData;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.section.EvaluationSection;
@@ -133,21 +133,17 @@ public final class Scoring {
     if (prompts.available() < expected.size()) {
       notices.accept(
           Notice.note(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "the score counts each prompt once, with the mean mark of its records: %,d among"
                       + " %,d held-out records",
-                  prompts.available(),
-                  expected.size())));
+                  prompts.available(), expected.size())));
     }
     if (prompts.available() > most) {
       notices.accept(
           Notice.note(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "the score takes %,d of %,d held-out answers (evaluation.questions)",
-                  most,
-                  prompts.available())));
+                  most, prompts.available())));
     }
   }
 
@@ -231,8 +227,7 @@ public final class Scoring {
     byLack.forEach((lack, left) ->
         notices.accept(
             Notice.caution(
-                String.format(
-                    Locale.ROOT,
+                Texts.format(
                     "the score leaves out %,d of %,d expected answers, which have %s; the"
                         + " first is in %s",
                     left.size(),

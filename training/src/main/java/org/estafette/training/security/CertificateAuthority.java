@@ -30,6 +30,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.estafette.notice.Require;
 
 /** Issues its own certificate and those of nodes. All keys are EC P-256. */
 record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
@@ -92,9 +93,8 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
 
   /** Issues a certificate that names the invitation of a node, and no address of its choice. */
   Issued issueInvited(String invitation, Instant now) {
-    if (!invitation.matches("[0-9a-f]+")) {
-      throw new IllegalArgumentException("an invitation's id has only hexadecimal digits");
-    }
+    Require.argument(
+        invitation.matches("[0-9a-f]+"), "an invitation's id has only hexadecimal digits");
     return issueTo(INVITED + invitation, List.of(NODE_NAME), MIN_DAYS, now);
   }
 

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
 
@@ -189,10 +190,9 @@ public final class KeyFolderGenerator {
       }
     }
     throw new ConfigException(
-        file
-            + " is not the key of "
-            + from.resolve(KeyFiles.CA_CERTIFICATE)
-            + " (expected a matching key and certificate)");
+        Texts.format(
+            "%s is not the key of %s (expected a matching key and certificate)",
+            file, from.resolve(KeyFiles.CA_CERTIFICATE)));
   }
 
   private static void node(

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.channel.FrameKey;
+import org.estafette.notice.Texts;
 
 /** Checks each file of a key folder, then whether the files match. */
 final class KeyInspector {
@@ -81,12 +82,10 @@ final class KeyInspector {
             : "; `estafette keys create --force` creates a new authority";
     if (now.isBefore(c.from())) {
       problems.add(
-          what
-              + " is not valid before "
-              + c.from()
-              + " (now "
-              + now
-              + "); set this machine's clock, or that of the one that made the keys");
+          Texts.format(
+              "%s is not valid before %s (now %s); set this machine's clock, or that of the one"
+                  + " that made the keys",
+              what, c.from(), now));
     } else if (now.isAfter(c.until())) {
       problems.add(what + " expired on " + c.until() + " (now " + now + ")" + remedy);
     } else if (now.plus(SOON).isAfter(c.until())) {
@@ -107,10 +106,9 @@ final class KeyInspector {
     for (PrivateKey k : key) {
       if (!matches(k, own)) {
         problems.add(
-            folder.resolve(KeyFiles.KEY)
-                + " is not the key of "
-                + folder.resolve(KeyFiles.CERTIFICATE)
-                + " (expected a matching key and certificate)");
+            Texts.format(
+                "%s is not the key of %s (expected a matching key and certificate)",
+                folder.resolve(KeyFiles.KEY), folder.resolve(KeyFiles.CERTIFICATE)));
       }
     }
     X509Certificate last = chain.getLast();

@@ -12,6 +12,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,13 +82,10 @@ public final class NodeTls {
           return null;
         }
         return new SSLException(
-            "the "
-                + who
-                + " has a certificate for "
-                + theirs.stream().map(CertificateInfo::printable).toList()
-                + " (expected at least one name of "
-                + ours
-                + ": all nodes of a cluster share a name)");
+            Texts.format(
+                "the %s has a certificate for %s (expected at least one name of %s: all nodes of a"
+                    + " cluster share a name)",
+                who, theirs.stream().map(CertificateInfo::printable).toList(), ours));
       }
       return new SSLException("the " + who + " presented no X.509 certificate");
     } catch (SSLPeerUnverifiedException e) {

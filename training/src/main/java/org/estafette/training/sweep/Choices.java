@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Set;
 import org.estafette.algorithm.search.Prior;
 import org.estafette.algorithm.search.RandomSearch;
+import org.estafette.notice.Require;
 
 /** Values that are equally likely. */
 record Choices(String key, List<String> values) implements KeyRange {
   Choices {
-    if (values.contains("") || Set.copyOf(values).size() < values.size()) {
-      throw new IllegalArgumentException("expected different values between the commas");
-    }
+    Require.argument(
+        !values.contains("") && Set.copyOf(values).size() >= values.size(),
+        "expected different values between the commas");
   }
 
   /** Splits at the commas outside of brackets and quotes, so that a value may be a list. */

@@ -6,6 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.algorithm.search.Prior;
 import org.estafette.algorithm.search.RandomSearch;
+import org.estafette.notice.Require;
 import org.estafette.training.config.reference.DeclaredKeys;
 
 /** Numbers, durations or sizes between two ends. */
@@ -15,9 +16,7 @@ record Interval(String key, Prior prior, Unit unit) implements KeyRange {
   /** The key's declaration says whether 1m is a minute or a million, and whether 2.5 is allowed. */
   static Interval parse(String key, String text) {
     Matcher form = FORM.matcher(text);
-    if (!form.matches() || text.contains("...")) {
-      throw new IllegalArgumentException("expected two dots between the ends");
-    }
+    Require.argument(form.matches() && !text.contains("..."), "expected two dots between the ends");
     String from = form.group(2).strip();
     String to = form.group(3).strip();
     Unit unit = unit(key, from, to);

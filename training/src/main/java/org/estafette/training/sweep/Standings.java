@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.search.Tunability;
+import org.estafette.notice.Texts;
 import org.estafette.training.plan.Measure;
 import org.estafette.training.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +109,6 @@ public record Standings(Design design, Measure goal, List<Trial> trials) {
 
   /** A score, with enough digits to tell good trials apart. */
   public static String number(@Nullable Double score) {
-    return score == null ? "–" : String.format(Locale.ROOT, "%.5g", score);
+    return score == null ? "–" : Texts.format("%.5g", score);
   }
 }

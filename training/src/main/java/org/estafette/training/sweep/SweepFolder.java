@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.format.data.folder.FolderScanner;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
@@ -136,10 +137,9 @@ public final class SweepFolder implements AutoCloseable {
             || (names.contains(LOCK) && BEFORE_PLAN.containsAll(names));
     if (Files.isRegularFile(path) || !ours) {
       throw new ConfigException(
-          "--out "
-              + path
-              + " (expected a new or an empty folder"
-              + (exists(path) ? "; to continue the sweep in it, add --resume)" : ")"));
+          Texts.format(
+              "--out %s (expected a new or an empty folder%s",
+              path, exists(path) ? "; to continue the sweep in it, add --resume)" : ")"));
     }
   }
 

@@ -13,6 +13,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
 import org.estafette.training.transport.PacketFrames.Kind;
 import org.estafette.training.transport.PacketFrames.Meta;
 import org.jspecify.annotations.Nullable;
@@ -107,10 +108,11 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
   }
 
   private static void checkLength(long bytes, long most) {
-    if (bytes < 0 || bytes > most) {
-      throw new IllegalArgumentException(
-          "a packet's payload has " + bytes + " bytes (expected 0 to " + most + ")");
-    }
+    Require.argument(
+        bytes >= 0 && bytes <= most,
+        "a packet's payload has %s bytes (expected 0 to %s)",
+        bytes,
+        most);
   }
 
   /**
@@ -140,14 +142,11 @@ public final class PacketEnd implements PacketSender, AutoCloseable {
   }
 
   private static void check(Packet packet) {
-    if (packet.head().length > Packet.MAX_HEAD) {
-      throw new IllegalArgumentException(
-          "a packet's head has "
-              + packet.head().length
-              + " bytes (expected at most "
-              + Packet.MAX_HEAD
-              + ")");
-    }
+    Require.argument(
+        packet.head().length <= Packet.MAX_HEAD,
+        "a packet's head has %s bytes (expected at most %s)",
+        packet.head().length,
+        Packet.MAX_HEAD);
     Lease payload = packet.payload();
     if (payload != null && !(payload.vector() instanceof Float32Vector)) {
       throw new IllegalArgumentException(

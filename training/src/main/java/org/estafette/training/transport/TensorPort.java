@@ -37,6 +37,7 @@ import org.estafette.memory.PackedVector;
 import org.estafette.memory.Precision;
 import org.estafette.memory.SizedPools;
 import org.estafette.memory.VectorPool;
+import org.estafette.notice.Require;
 import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.fault.FaultInjectingSender;
 import org.estafette.training.fault.FrameSender;
@@ -693,11 +694,11 @@ public final class TensorPort implements AutoCloseable {
         UpdateCodec.Read read = UpdateCodec.read(meta, payload);
         Update update = read.update();
         Header own = update.header();
-        if (own.sender().slot() != header.sender()
-            || own.incarnation() != header.incarnation()
-            || own.run() != run) {
-          throw new IllegalStateException("its sender or run differs from the frame's");
-        }
+        Require.state(
+            own.sender().slot() == header.sender()
+                && own.incarnation() == header.incarnation()
+                && own.run() == run,
+            "its sender or run differs from the frame's");
         if (isDirect(header.destination())) {
           deliverDirect(header, update, payloadBytes, sink);
           return;

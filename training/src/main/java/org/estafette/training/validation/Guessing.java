@@ -1,9 +1,9 @@
 package org.estafette.training.validation;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.model.BaseSettings;
 import org.estafette.training.plan.Objective;
@@ -44,15 +44,11 @@ public final class Guessing {
     return loss > guess + MARGIN + MARGIN_PER_WIDTH * width
         ? Optional.of(
             FindingKind.WORSE_THAN_GUESSING.of(
-                String.format(
-                    Locale.ROOT,
+                Texts.format(
                     "The pretrained model began worse than guessing: its validation loss was %.2f,"
                         + " and a guess among its %,d tokens has %.2f. %s `estafette data show`"
                         + " prints the data as the model reads it.",
-                    loss,
-                    vocabulary,
-                    guess,
-                    likelyCause(parts))))
+                    loss, vocabulary, guess, likelyCause(parts))))
         : Optional.empty();
   }
 

@@ -3,13 +3,13 @@ package org.estafette.training.validation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.format.data.file.Phrases;
+import org.estafette.notice.Texts;
 
 /** What the validation batches of a dataset contain. Thread-safe. */
 public final class HeldOutBatches {
@@ -66,7 +66,7 @@ public final class HeldOutBatches {
     for (int i = 0; i < batches; i++) {
       examples += contents(i).examples() / sides;
     }
-    return (examples == all ? "" : String.format(Locale.ROOT, "%,d of ", examples))
+    return (examples == all ? "" : Texts.format("%,d of ", examples))
         + Phrases.count(all, sides == 2 ? "held-out pair" : "held-out example");
   }
 

@@ -9,6 +9,7 @@ import java.util.Set;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.PeerLedger;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.Feed;
 import org.estafette.training.method.ConfiguredPeers;
@@ -132,11 +133,10 @@ public final class RunJudge {
     long planned = Math.max(1, monitor.work().plannedTokens());
     // Rounding down keeps a run that has work left below 100 %.
     double percent = Math.floor(1000.0 * tokens / planned) / 10;
-    String share =
-        tokens > 0 && percent == 0 ? "under 0.1 %" : String.format(Locale.ROOT, "%.1f %%", percent);
+    String share = tokens > 0 && percent == 0 ? "under 0.1 %" : Texts.format("%.1f %%", percent);
     return config.rewards().enabled()
         ? "after " + share + " of the training"
-        : String.format(Locale.ROOT, "after %,d of %,d tokens (%s)", tokens, planned, share);
+        : Texts.format("after %,d of %,d tokens (%s)", tokens, planned, share);
   }
 
   private Verdict.Recommended model() {

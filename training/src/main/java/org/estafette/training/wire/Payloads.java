@@ -2,7 +2,6 @@ package org.estafette.training.wire;
 
 import java.lang.foreign.MemorySegment;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -24,6 +23,7 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.SizedPools;
 import org.estafette.memory.VectorPool;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -220,12 +220,9 @@ public final class Payloads {
     }
     if (encoding == null) {
       throw new UnreadableUpdateException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "payload=%d bytes in a %s (expected %d)",
-              bytes,
-              update.getClass().getSimpleName(),
-              plainBytes()));
+              bytes, update.getClass().getSimpleName(), plainBytes()));
     }
     CodecProvider codec = named(encoding);
     Float32Vector into = (Float32Vector) UpdateCodec.payload(update).vector();
@@ -245,15 +242,10 @@ public final class Payloads {
       throws UnreadableUpdateException {
     if (coverage.end() > length() || bytes != Float.BYTES * coverage.size()) {
       throw new UnreadableUpdateException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "payload=%d bytes for a coverage of %s up to element %d (expected %d bytes for each,"
                   + " and at most element %d)",
-              bytes,
-              coverage,
-              coverage.end(),
-              Float.BYTES,
-              length()));
+              bytes, coverage, coverage.end(), Float.BYTES, length()));
     }
     coverage.scatter(push, push);
     coverage.rest(length()).clear(push);
@@ -265,10 +257,8 @@ public final class Payloads {
       return codec;
     }
     throw new UnreadableUpdateException(
-        "payload encoded with codec "
-            + encoding
-            + " (expected one of "
-            + String.join(", ", readable())
-            + ")");
+        Texts.format(
+            "payload encoded with codec %s (expected one of %s)",
+            encoding, String.join(", ", readable())));
   }
 }

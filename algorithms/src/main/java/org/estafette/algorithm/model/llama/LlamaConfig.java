@@ -3,7 +3,6 @@ package org.estafette.algorithm.model.llama;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.model.DecoderConfig;
 import org.estafette.algorithm.model.FrozenProducts.Matrices;
@@ -11,6 +10,8 @@ import org.estafette.algorithm.model.TextLimits;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,18 +59,15 @@ public record LlamaConfig(
      * @throws IllegalArgumentException if the heads cannot share keys, or a head cannot be rotated
      */
     public Attention {
-      if (heads < 1 || keyHeads < 1 || heads % keyHeads != 0) {
-        throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
-                "heads=%d, keyHeads=%d (expected heads to be a multiple of keyHeads, both >= 1)",
-                heads,
-                keyHeads));
-      }
-      if (headWidth < 2 || headWidth % 2 != 0) {
-        throw new IllegalArgumentException(
-            "headWidth=" + headWidth + " (expected an even number, since halves are rotated)");
-      }
+      Require.argument(
+          heads >= 1 && keyHeads >= 1 && heads % keyHeads == 0,
+          "heads=%d, keyHeads=%d (expected heads to be a multiple of keyHeads, both >= 1)",
+          heads,
+          keyHeads);
+      Require.argument(
+          headWidth >= 2 && headWidth % 2 == 0,
+          "headWidth=%s (expected an even number, since halves are rotated)",
+          headWidth);
     }
 
     /** Elements of all heads' queries. */
@@ -92,38 +90,32 @@ public record LlamaConfig(
    * @throws IllegalArgumentException if a size is below 1, or the rotations do not fit
    */
   public LlamaConfig {
-    if (vocabulary < 1 || width < 1 || inner < 1 || windows.isEmpty()) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "vocabulary=%d, width=%d, inner=%d, layers=%d (expected all >= 1)",
-              vocabulary,
-              width,
-              inner,
-              windows.size()));
-    }
+    Require.argument(
+        vocabulary >= 1 && width >= 1 && inner >= 1 && !windows.isEmpty(),
+        "vocabulary=%d, width=%d, inner=%d, layers=%d (expected all >= 1)",
+        vocabulary,
+        width,
+        inner,
+        windows.size());
     windows = List.copyOf(windows);
     rotations = List.copyOf(rotations);
     int rotated = variant.rotatedWidth(attention.headWidth);
-    if (rotations.size() != windows.size()
-        || rotated < 2
-        || rotated > attention.headWidth
-        || rotated % 2 != 0) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "%d rotations of %d elements (expected %d, of an even number up to %d)",
-              rotations.size(),
-              rotated,
-              windows.size(),
-              attention.headWidth));
-    }
+    Require.argument(
+        rotations.size() == windows.size()
+            && rotated >= 2
+            && rotated <= attention.headWidth
+            && rotated % 2 == 0,
+        "%d rotations of %d elements (expected %d, of an even number up to %d)",
+        rotations.size(),
+        rotated,
+        windows.size(),
+        attention.headWidth);
     List<Integer> switches =
         rotations.stream().map(Rotation::shortTexts).filter(n -> n != ALL).distinct().toList();
-    if (switches.size() > 1) {
-      throw new IllegalArgumentException(
-          "rotations that change after " + switches + " tokens (expected the same for all blocks)");
-    }
+    Require.argument(
+        switches.size() <= 1,
+        "rotations that change after %s tokens (expected the same for all blocks)",
+        switches);
     if (variant.scales().scores() != 1
         && (rotated < attention.headWidth || rotations.contains(Rotation.NONE))) {
       throw new IllegalArgumentException(
@@ -286,13 +278,8 @@ public record LlamaConfig(
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "Llama[vocabulary=%d, layers=%d, heads=%d/%d, width=%d]",
-        vocabulary,
-        layers(),
-        attention.heads,
-        attention.keyHeads,
-        width);
+        vocabulary, layers(), attention.heads, attention.keyHeads, width);
   }
 }

@@ -4,7 +4,6 @@ import com.google.auto.service.AutoService;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +14,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.algorithm.model.SpecialTokens;
+import org.estafette.notice.Texts;
 
 /** {@code model.kind = "llama"}: a new model. */
 @AutoService(ModelProvider.class)
@@ -29,8 +29,7 @@ public final class LlamaProvider implements ModelProvider {
           "llama.size",
           "20m",
           List.copyOf(Size.ALL.keySet()),
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "Sizes of Liu et al. (2024) with 32,000 tokens: %s. The keys below change parts of"
                   + " it.",
               String.join(", ", Size.ALL.keySet())));
@@ -109,11 +108,9 @@ public final class LlamaProvider implements ModelProvider {
     int heads = o.get(HEADS).orElse(size.heads);
     if (width % heads != 0 || width / heads % 2 != 0) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "llama.width=%d with llama.heads=%d (expected width / heads to be an even integer)",
-              width,
-              heads));
+              width, heads));
     }
     int inner =
         o.get(INNER_WIDTH)

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model.lora;
 
 import java.util.List;
+import org.estafette.notice.Require;
 
 /**
  * Which matrices get adapters, and how large these are.
@@ -14,10 +15,8 @@ public record LoraConfig(int rank, double alpha, List<String> targets) {
   public static final String ALL = "all";
 
   public LoraConfig {
-    if (rank < 1 || !(alpha > 0)) {
-      throw new IllegalArgumentException(
-          "rank=" + rank + ", alpha=" + alpha + " (expected rank >= 1, alpha > 0)");
-    }
+    Require.argument(
+        rank >= 1 && alpha > 0, "rank=%s, alpha=%s (expected rank >= 1, alpha > 0)", rank, alpha);
     targets = List.copyOf(targets);
   }
 

@@ -2,7 +2,6 @@ package org.estafette.algorithm.model.lora;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.model.Adaptation;
@@ -14,6 +13,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 
 /**
  * What is trained in place of a model: low-rank adapters, each with two matrices, A of r × inputs
@@ -136,8 +136,7 @@ public final class LoraLayout {
             .toList();
     if (selected.isEmpty()) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "lora.targets=%s: no matrix has such a name (expected a part of one of %s, or all)",
               config.targets(),
               base.hidden().stream().map(h -> last(h.tensor().name())).distinct().toList()));

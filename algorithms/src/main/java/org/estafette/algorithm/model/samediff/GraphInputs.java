@@ -2,11 +2,12 @@ package org.estafette.algorithm.model.samediff;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.nd4j.autodiff.samediff.SDVariable;
 import org.nd4j.autodiff.samediff.SameDiff;
 import org.nd4j.linalg.api.buffer.DataType;
@@ -25,15 +26,12 @@ final class GraphInputs {
   GraphInputs(SameDiff graph, String inputs, String targets) {
     Set<String> names = new TreeSet<>();
     graph.placeHolders().forEach(p -> names.add(p.name()));
-    if (!names.equals(new TreeSet<>(Arrays.asList(inputs, targets)))) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "the graph's placeholders are %s (expected inputs=%s and targets=%s)",
-              names,
-              inputs,
-              targets));
-    }
+    Require.argument(
+        names.equals(new TreeSet<>(Arrays.asList(inputs, targets))),
+        "the graph's placeholders are %s (expected inputs=%s and targets=%s)",
+        names,
+        inputs,
+        targets);
     this.inputs = inputs;
     this.targets = targets;
     SDVariable in = graph.getVariable(inputs);
@@ -44,13 +42,10 @@ final class GraphInputs {
     this.targetShape = shape(out);
     if (targetType.isFPType() && classes() < 1) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "placeholder %s: %s of shape %s (expected the number of classes as the last"
                   + " dimension, or an integer type)",
-              targets,
-              targetType,
-              Arrays.toString(targetShape)));
+              targets, targetType, Arrays.toString(targetShape)));
     }
   }
 
@@ -100,8 +95,7 @@ final class GraphInputs {
     for (int i = 0; i < count; i++) {
       if (labels[i] < 0 || labels[i] >= classes) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT, "label %d of sample %d (expected 0 … %d)", labels[i], i, classes - 1));
+            Texts.format("label %d of sample %d (expected 0 … %d)", labels[i], i, classes - 1));
       }
       hot[i * classes + labels[i]] = 1;
     }
@@ -129,12 +123,9 @@ final class GraphInputs {
     }
     if (size != array.length()) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "placeholder %s: a batch of shape %s (expected one that fits %s)",
-              name,
-              Arrays.toString(array.shape()),
-              Arrays.toString(declared)));
+              name, Arrays.toString(array.shape()), Arrays.toString(declared)));
     }
     return array.reshape(shape);
   }

@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.model.InitialValues;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.NdArrays;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.nd4j.autodiff.samediff.SDVariable;
 import org.nd4j.autodiff.samediff.SameDiff;
 import org.nd4j.autodiff.samediff.VariableType;
@@ -37,23 +38,19 @@ final class GraphParameters {
         variables.add(v);
       }
     }
-    if (variables.isEmpty()) {
-      throw new IllegalArgumentException(
-          "the graph has no VARIABLE (expected parameters to train)");
-    }
+    Require.argument(
+        !variables.isEmpty(), "the graph has no VARIABLE (expected parameters to train)");
     variables.sort(Comparator.comparing(SDVariable::name));
     Layout.Builder builder = Layout.builder();
     for (SDVariable v : variables) {
       if (v.dataType() != DataType.FLOAT) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT, "variable %s: data type %s (expected FLOAT)", v.name(), v.dataType()));
+            Texts.format("variable %s: data type %s (expected FLOAT)", v.name(), v.dataType()));
       }
       INDArray given = v.getArr();
       if (given == null || given.isEmpty()) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT, "variable %s: no array (expected one of its final shape)", v.name()));
+            Texts.format("variable %s: no array (expected one of its final shape)", v.name()));
       }
       builder.add(v.name(), shape(given));
       if (given.rank() <= 1 && given.minNumber().equals(given.maxNumber())) {

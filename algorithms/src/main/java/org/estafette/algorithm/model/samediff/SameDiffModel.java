@@ -2,7 +2,6 @@ package org.estafette.algorithm.model.samediff;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.data.Batch;
@@ -13,6 +12,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.NdArrays;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 import org.nd4j.autodiff.functions.DifferentialFunction;
 import org.nd4j.autodiff.samediff.SameDiff;
 import org.nd4j.autodiff.samediff.api.OutAndGrad;
@@ -59,11 +59,9 @@ public final class SameDiffModel implements Model {
   public SameDiffModel(Device device, SameDiff graph, String inputs, String targets, String loss) {
     if (!graph.hasVariable(loss)) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "loss=%s: the graph has no such variable (expected one of %s)",
-              loss,
-              graph.variableMap().keySet()));
+              loss, graph.variableMap().keySet()));
     }
     refuseGather(graph);
     this.device = device;
@@ -87,12 +85,10 @@ public final class SameDiffModel implements Model {
     for (DifferentialFunction op : graph.ops()) {
       if (op instanceof Gather && op.arg(0).dataType().isFPType()) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "operation %s gathers from %s: ND4J's gather gradient ignores repeated indices"
                     + " (expected oneHot(indices, rows).mmul(table))",
-                op.getOwnName(),
-                op.arg(0).name()));
+                op.getOwnName(), op.arg(0).name()));
       }
     }
   }
@@ -138,11 +134,9 @@ public final class SameDiffModel implements Model {
     INDArray value = outputs.get(loss);
     if (value == null || value.length() != 1) {
       throw new IllegalStateException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "loss %s: shape %s (expected a scalar: take the mean over the batch)",
-              loss,
-              value == null ? "none" : value.shapeInfoToString()));
+              loss, value == null ? "none" : value.shapeInfoToString()));
     }
     return value.getDouble(0);
   }

@@ -16,6 +16,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 import org.estafette.topology.advice.GraphRequirements;
 
 /**
@@ -49,10 +50,10 @@ public final class RelayGrad implements PeerMethod {
     if (newGeneration == generation) {
       return;
     }
-    if (!around.partners().isEmpty()) {
-      throw new IllegalArgumentException(
-          "trees=" + around.partners().size() + " (expected 1 for relayed gradients)");
-    }
+    Require.argument(
+        around.partners().isEmpty(),
+        "trees=%s (expected 1 for relayed gradients)",
+        around.partners().size());
     generation = newGeneration;
     workers = around.workers();
     composed = false;

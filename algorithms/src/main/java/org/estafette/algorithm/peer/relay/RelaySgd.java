@@ -20,6 +20,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 import org.estafette.topology.advice.GraphRequirements;
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +57,7 @@ public final class RelaySgd implements PeerMailbox {
    *     for plain RelaySGD
    */
   public RelaySgd(Fill fill, double keep, long length, Precision precision) {
-    if (!(keep >= 0 && keep < 1)) {
-      throw new IllegalArgumentException("keep=" + keep + " (expected in [0, 1))");
-    }
+    Require.argument(keep >= 0 && keep < 1, "keep=%s (expected in [0, 1))", keep);
     this.fill = fill;
     this.keep = keep;
     this.half = precision.zeros(length);

@@ -8,6 +8,7 @@ import java.util.Objects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,10 +126,11 @@ final class RelaySums implements AutoCloseable {
 
   private int index(PeerId neighbour) {
     int i = Collections.binarySearch(neighbours, neighbour);
-    if (i < 0) {
-      throw new IllegalArgumentException(
-          neighbour + " is not a neighbour in the relay tree (expected one of " + neighbours + ")");
-    }
+    Require.argument(
+        i >= 0,
+        "%s is not a neighbour in the relay tree (expected one of %s)",
+        neighbour,
+        neighbours);
     return i;
   }
 

@@ -1,12 +1,12 @@
 package org.estafette.algorithm.scheduler.fixed;
 
-import java.util.Locale;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.ScheduledWorker;
 import org.estafette.algorithm.scheduler.ScheduledWorkers;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,11 +48,9 @@ final class ByRewardSteps extends BySpeed {
     return age > MOST_AGE && sender.mayWait() && !sender.ownData()
         ? new Outcome.Refused(
             Refusal.EXPIRED,
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "the fastest worker took %.1f steps for each of its own (expected at most %.0f)",
-                age,
-                MOST_AGE))
+                age, MOST_AGE))
         : null;
   }
 

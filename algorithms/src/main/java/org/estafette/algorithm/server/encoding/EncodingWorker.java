@@ -3,7 +3,6 @@ package org.estafette.algorithm.server.encoding;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.SequencedMap;
 import org.estafette.algorithm.Assignment;
@@ -39,6 +38,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.PackedVector;
 import org.estafette.memory.VectorPool;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -129,11 +129,9 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
       }
       return model.base() == 0 || (model.base() == answer && parameters != null)
           ? null
-          : String.format(
-              Locale.ROOT,
+          : Texts.format(
               "difference from answer %d (expected %s)",
-              model.base(),
-              parameters == null ? "none" : answer + ", the last");
+              model.base(), parameters == null ? "none" : answer + ", the last");
     }
 
     /** Uses the initial parameters as the base of the next answer. */

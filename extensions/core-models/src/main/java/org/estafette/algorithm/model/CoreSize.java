@@ -1,5 +1,7 @@
 package org.estafette.algorithm.model;
 
+import org.estafette.notice.Require;
+
 /**
  * How much of a model its core keeps: the first units of each hidden layer, and the first blocks.
  *
@@ -11,10 +13,11 @@ public record CoreSize(double width, int layers) {
    * @throws IllegalArgumentException if a number is out of its range
    */
   public CoreSize {
-    if (!(width > 0 && width <= 1) || layers < 0) {
-      throw new IllegalArgumentException(
-          "width=" + width + ", layers=" + layers + " (expected 0 < width <= 1 and layers >= 0)");
-    }
+    Require.argument(
+        width > 0 && width <= 1 && layers >= 0,
+        "width=%s, layers=%s (expected 0 < width <= 1 and layers >= 0)",
+        width,
+        layers);
   }
 
   /** The units that are kept of so many; at least one. */

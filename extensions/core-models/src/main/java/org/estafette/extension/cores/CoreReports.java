@@ -2,9 +2,9 @@ package org.estafette.extension.cores;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.extra.Extras;
 import org.estafette.training.record.extra.Output;
@@ -33,8 +33,7 @@ public final class CoreReports implements ReportExtension {
         switch (place) {
           case PROGRESS_SCORES -> loss.map(NumberFormats::loss);
           case SUMMARY_SCORES ->
-              loss.map(nats ->
-                  String.format(Locale.ROOT, "validation %.3f nats%s", nats, correct(extras)));
+              loss.map(nats -> Texts.format("validation %.3f nats%s", nats, correct(extras)));
           default -> Optional.empty();
         };
     return text.map(words -> new Line("core", words)).stream().toList();

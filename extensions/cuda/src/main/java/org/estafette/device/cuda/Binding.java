@@ -15,6 +15,7 @@ import java.lang.invoke.MethodHandle;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.estafette.notice.Texts;
 
 /**
  * Links the functions of a native library. Addresses are passed as longs, which avoids an
@@ -42,10 +43,9 @@ final class Binding {
             .find(name)
             .orElseThrow(() ->
                 new CudaUnavailableException(
-                    library
-                        + " has no function "
-                        + name
-                        + ": it is too old or the wrong library."));
+                    Texts.format(
+                        "%s has no function %s: it is too old or the wrong library.",
+                        library, name)));
     return Linker.nativeLinker().downcallHandle(symbol, FunctionDescriptor.of(JAVA_INT, arguments));
   }
 

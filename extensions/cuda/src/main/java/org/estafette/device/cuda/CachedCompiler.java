@@ -1,14 +1,13 @@
 package org.estafette.device.cuda;
 
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** Caches compiled kernels by compiler, driver, architecture and a hash of the source. */
 record CachedCompiler(Nvrtc compiler, CudaCache cache, int driver) implements KernelCompiler {
   @Override
   public byte[] compile(String file, int architecture) {
     String entry =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "driver-%d/nvrtc-%d/sm_%d/%s-%s.cubin",
             driver,
             compiler.version(),

@@ -1,8 +1,8 @@
 package org.estafette.device.cuda;
 
-import java.util.Locale;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.DeviceVector;
+import org.estafette.notice.Texts;
 
 /**
  * Tiled causal attention (FlashAttention): only the log-sum-exp of each row is saved for the
@@ -42,11 +42,9 @@ record CudaAttention(GpuContext gpu) {
     }
     if (s.heads() > 65535 || s.sequences() > 65535) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "heads=%d, sequences=%d (expected at most 65535 of each on a GPU)",
-              s.heads(),
-              s.sequences()));
+              s.heads(), s.sequences()));
     }
   }
 

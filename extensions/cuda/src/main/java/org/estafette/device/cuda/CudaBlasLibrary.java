@@ -7,7 +7,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** Binding of {@code libcublas}. */
 final class CudaBlasLibrary implements CudaBlas {
@@ -156,16 +156,9 @@ final class CudaBlasLibrary implements CudaBlas {
           errorText,
           code,
           "cublasGemmEx",
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "multiplying m=%d n=%d k=%d transA=%b transB=%b of %s into %s",
-              m,
-              n,
-              k,
-              transA,
-              transB,
-              operands,
-              result));
+              m, n, k, transA, transB, operands, result));
     }
   }
 }

@@ -11,10 +11,10 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import org.estafette.device.DeviceLostException;
+import org.estafette.notice.Texts;
 
 /** Binding of {@code libcuda}, which is installed with the GPU's driver. */
 final class CudaDriverLibrary implements CudaDriver {
@@ -282,15 +282,9 @@ final class CudaDriverLibrary implements CudaDriver {
       check(
           code,
           "cuLaunchKernel",
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "launching %s with %d×%d×%d blocks of %d threads and %d bytes of shared memory",
-              name,
-              gridX,
-              gridY,
-              gridZ,
-              block,
-              shared));
+              name, gridX, gridY, gridZ, block, shared));
     }
   }
 

@@ -1,6 +1,6 @@
 package org.estafette.device.cuda;
 
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /**
  * Thrown if a call to a CUDA library fails. The message contains the function, the error code with
@@ -10,7 +10,7 @@ final class CudaException extends RuntimeException {
   private final int code;
 
   CudaException(String function, int code, String meaning, String doing) {
-    super(String.format(Locale.ROOT, "%s: error %d, %s, while %s", function, code, meaning, doing));
+    super(Texts.format("%s: error %d, %s, while %s", function, code, meaning, doing));
     this.code = code;
   }
 

@@ -2,12 +2,12 @@ package org.estafette.device.cuda;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.FrozenMatrix;
 import org.estafette.device.OperandChecks;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.StoredMatrix;
+import org.estafette.notice.Texts;
 
 /**
  * A frozen matrix on a GPU, in the formats in which it is stored. cuBLAS reads it in place if that
@@ -79,7 +79,7 @@ final class CudaFrozenMatrix implements FrozenMatrix {
     this.inPlace = runs.length == 1 && runs[0].format() == ofProducts;
     long fitting = Math.max(1, (inPlace ? SLAB_IN_PLACE : SLAB) / Math.max(1, columns));
     this.slabRows = (int) (fitting < SLAB_ROWS ? fitting : fitting / SLAB_ROWS * SLAB_ROWS);
-    String purpose = String.format(Locale.ROOT, "a frozen matrix of %,d × %,d", rows, columns);
+    String purpose = Texts.format("a frozen matrix of %,d × %,d", rows, columns);
     this.arena = gpu.allocateUnconverted(purpose, end);
     try {
       ThreadStream stream = gpu.threadStream();

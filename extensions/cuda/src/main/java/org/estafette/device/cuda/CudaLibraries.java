@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -25,6 +24,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.UserCache;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.platform.cuda.CudaFiles;
 import org.estafette.platform.cuda.CudaFiles.Library;
@@ -250,13 +250,9 @@ final class CudaLibraries {
       return found;
     }
     throw new CudaUnavailableException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%s (%s) was not found; %s, or set its folder with CUDA_HOME or -D%s=DIR.",
-            title,
-            library.shown(),
-            remedy(max),
-            PROPERTY));
+            title, library.shown(), remedy(max), PROPERTY));
   }
 
   private @Nullable Found search(Library library, int oldest, int max, Predicate<Found> suits) {

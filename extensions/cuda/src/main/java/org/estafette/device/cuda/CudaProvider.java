@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceProvider;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Provides CUDA GPUs if driver, NVRTC and cuBLAS are found. The search runs once per process. */
@@ -89,12 +90,9 @@ public final class CudaProvider implements DeviceProvider {
     }
     return runtime.compiler().supports(architecture)
         ? ""
-        : String.format(
-            Locale.ROOT,
+        : Texts.format(
             "%s, which %s does not know (expected a newer one: %s)",
-            seen,
-            runtime.compiler().description(),
-            CudaLibraries.remedy(driver.version() / 1000));
+            seen, runtime.compiler().description(), CudaLibraries.remedy(driver.version() / 1000));
   }
 
   /** The first NVRTC that knows these architectures, or else the first of all. */
@@ -160,11 +158,9 @@ public final class CudaProvider implements DeviceProvider {
         }
         if (count > 0 && best < OLDEST) {
           missing =
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "No GPU here has compute capability %.1f or newer (seen: %.1f).",
-                  OLDEST / 10.0,
-                  best / 10.0);
+                  OLDEST / 10.0, best / 10.0);
         }
         if (count == 0) {
           missing = "The NVIDIA driver reports no GPU to this process.";
@@ -236,8 +232,7 @@ public final class CudaProvider implements DeviceProvider {
         throws CudaUnavailableException {
       if (version > supported || version < CudaLibraries.OLDEST) {
         throw new CudaUnavailableException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s is %s; %s, or set its folder with -D%s=DIR.",
                 what,
                 version > supported
@@ -253,8 +248,7 @@ public final class CudaProvider implements DeviceProvider {
         throws CudaUnavailableException {
       if (!architectures.isEmpty() && architectures.stream().noneMatch(nvrtc::supports)) {
         throw new CudaUnavailableException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s does not know GPUs of compute capability %.1f; for a newer one, %s.",
                 nvrtc.description(),
                 architectures.getFirst() / 10.0,

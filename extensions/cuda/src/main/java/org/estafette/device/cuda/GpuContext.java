@@ -5,12 +5,12 @@ import static org.estafette.device.OperandChecks.need;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.DeviceLostException;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.device.DeviceUse;
 import org.estafette.device.DeviceVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,8 +60,7 @@ final class GpuContext {
     this.sharedLimit = driver.attribute(CudaDriver.SHARED_MEMORY_OPTIN, ordinal);
     this.architecture = architecture(driver, ordinal);
     this.description =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%s, compute capability %.1f, %,d MiB; driver %d.%d; %s; %s; %s",
             driver.deviceName(ordinal),
             architecture / 10.0,
@@ -196,17 +195,14 @@ final class GpuContext {
   private DeviceMemoryException outOfMemory(
       String purpose, long bytes, long additional, long free) {
     return new DeviceMemoryException(
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "%s: %s needs %,d bytes%s, and %,d of %,d bytes are free, of which %,d are reserved for"
                 + " the driver (expected it to fit in the rest; use a smaller batch, fewer workers"
                 + " on this GPU or a smaller model)",
             name(),
             purpose,
             bytes + additional,
-            additional == 0
-                ? ""
-                : String.format(Locale.ROOT, " with %,d of working space", additional),
+            additional == 0 ? "" : Texts.format(" with %,d of working space", additional),
             free,
             runtime.driver().totalMemory(ordinal),
             RESERVE));

@@ -2,11 +2,11 @@ package org.estafette.device.cuda;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.notice.Texts;
 
 /** Resource usage of the compiled kernels on several architectures. Needs NVRTC but no GPU. */
 public final class KernelReport {
@@ -99,8 +99,7 @@ public final class KernelReport {
         s.append(
             r == null
                 ? " – | – | – |"
-                : String.format(
-                    Locale.ROOT, " %d | %d | %d |", r.registers(), r.spilled(), r.shared()));
+                : Texts.format(" %d | %d | %d |", r.registers(), r.spilled(), r.shared()));
       }
       s.append('\n');
     });

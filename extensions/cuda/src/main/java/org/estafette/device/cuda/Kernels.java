@@ -3,9 +3,9 @@ package org.estafette.device.cuda;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.estafette.notice.Texts;
 
 /** The compiled kernels of one GPU, loaded into its context. */
 final class Kernels {
@@ -58,12 +58,9 @@ final class Kernels {
   private synchronized void allow(Kernel kernel, int shared) {
     if (shared > sharedLimit) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s needs %,d bytes of shared memory (expected at most %,d on this GPU)",
-              kernel.name(),
-              shared,
-              sharedLimit));
+              kernel.name(), shared, sharedLimit));
     }
     if (shared > allowed.getOrDefault(kernel.name(), 0)) {
       driver.allowShared(kernel.function(), shared, kernel.name());

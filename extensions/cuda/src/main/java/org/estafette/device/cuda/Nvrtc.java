@@ -10,7 +10,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** Binding of NVRTC, CUDA's runtime compiler. Needs neither a driver nor a GPU. */
 final class Nvrtc implements KernelCompiler {
@@ -79,13 +79,10 @@ final class Nvrtc implements KernelCompiler {
     } catch (CudaException e) {
       if (e.code() == INVALID_OPTION) {
         throw new CudaException(
-            String.format(
-                    Locale.ROOT,
+            Texts.format(
                     "%s does not support GPUs of compute capability %d.%d (expected a newer"
                         + " version, up to the",
-                    description(),
-                    architecture / 10,
-                    architecture % 10)
+                    description(), architecture / 10, architecture % 10)
                 + " driver's; see extensions/cuda/README.md for the folders searched)",
             e);
       }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -30,6 +29,7 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.feature.paths.PathExchange;
 import org.estafette.training.monitor.RunControl.Reply;
@@ -257,12 +257,9 @@ public final class ModuleDriver implements ModelSource {
     say(
         now.version() == version
             ? "the run continues from " + where + "; only unfinished rounds are lost"
-            : String.format(
-                Locale.ROOT,
+            : Texts.format(
                 "the run goes back from version %d to %s; the %,d tokens since then are lost",
-                now.version(),
-                where,
-                now.tokens() - tokens));
+                now.version(), where, now.tokens() - tokens));
     setup
         .log()
         .monitor()

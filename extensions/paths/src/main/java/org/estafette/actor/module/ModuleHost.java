@@ -11,6 +11,7 @@ import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.path.modules.ModuleServer;
 import org.estafette.cache.Sizes;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.paths.ConfiguredModules;
 import org.estafette.training.transport.TensorPort;
@@ -122,11 +123,9 @@ public final class ModuleHost {
         announced = true;
         int count = current.modules();
         show(
-            "holds "
-                + (count == 1 ? "1 module" : count + " modules")
-                + " with "
-                + Sizes.bytes(elements * Float.BYTES)
-                + " of parameters");
+            Texts.format(
+                "holds %s with %s of parameters",
+                count == 1 ? "1 module" : count + " modules", Sizes.bytes(elements * Float.BYTES)));
       }
     }
 

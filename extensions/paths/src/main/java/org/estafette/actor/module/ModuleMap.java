@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.algorithm.path.modules.ModulePlacement;
 import org.estafette.cache.Sizes;
+import org.estafette.notice.Texts;
 
 /**
  * Which server holds which modules.
@@ -69,13 +70,12 @@ record ModuleMap(ModulePlacement placement, Map<HostInfo, List<Integer>> held) {
     List<String> lines = new ArrayList<>();
     held.forEach((server, modules) ->
         lines.add(
-            name(server)
-                + " holds "
-                + modulesOf(server)
-                + ": at most "
-                + Sizes.bytes(placement.bytes(modules))
-                + " of its "
-                + Sizes.bytes(memory(server))));
+            Texts.format(
+                "%s holds %s: at most %s of its %s",
+                name(server),
+                modulesOf(server),
+                Sizes.bytes(placement.bytes(modules)),
+                Sizes.bytes(memory(server)))));
     return lines;
   }
 }

@@ -1,12 +1,12 @@
 package org.estafette.algorithm.data;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
+import org.estafette.notice.Texts;
 
 /**
  * Divides text or examples into shards by how each document begins. An example begins with its
@@ -70,14 +70,10 @@ public final class Routing {
     for (int shard = 0; shard < shards && data.shardTokens(0) > 0; shard++) {
       if (routed.shardTokens(shard) < least) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "path %d of %d gets %d tokens of the data (expected at least %d): use fewer paths,"
                     + " or more documents that begin differently",
-                shard,
-                shards,
-                routed.shardTokens(shard),
-                least));
+                shard, shards, routed.shardTokens(shard), least));
       }
     }
     return routed;

@@ -3,6 +3,8 @@ package org.estafette.algorithm.path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * How many modules each level has, such as 2x2. Modules are numbered level by level. Paths are
@@ -22,11 +24,9 @@ public record PathShape(List<Integer> choices) {
     double paths = choices.stream().mapToDouble(n -> n).reduce(1, (a, b) -> a * b);
     if (choices.isEmpty() || choices.stream().anyMatch(n -> n < 1) || paths > MOST_PATHS) {
       throw new IllegalArgumentException(
-          "modules per level="
-              + choices
-              + " (expected at least one each, and at most "
-              + MOST_PATHS
-              + " paths)");
+          Texts.format(
+              "modules per level=%s (expected at least one each, and at most %s paths)",
+              choices, MOST_PATHS));
     }
   }
 
@@ -36,10 +36,10 @@ public record PathShape(List<Integer> choices) {
    * @throws IllegalArgumentException if it is anything else
    */
   public static PathShape parse(String text) {
-    if (!text.matches("\\d{1,4}([x×]\\d{1,4}){0,255}")) {
-      throw new IllegalArgumentException(
-          text + " (expected the number of modules of each level, such as 2x2 or 1x4)");
-    }
+    Require.argument(
+        text.matches("\\d{1,4}([x×]\\d{1,4}){0,255}"),
+        "%s (expected the number of modules of each level, such as 2x2 or 1x4)",
+        text);
     return new PathShape(Arrays.stream(text.split("[x×]")).map(Integer::valueOf).toList());
   }
 

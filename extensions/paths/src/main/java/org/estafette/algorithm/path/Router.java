@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
 import org.estafette.algorithm.data.Documents;
+import org.estafette.notice.Require;
 
 /**
  * Sends a document to the path whose centroid is nearest to the {@link Features} of its beginning.
@@ -116,9 +117,7 @@ public final class Router {
   }
 
   private static int within(int value, int least, int most) {
-    if (value < least || value > most) {
-      throw new IllegalArgumentException(value + " (expected " + least + " … " + most + ")");
-    }
+    Require.argument(value >= least && value <= most, "%s (expected %s … %s)", value, least, most);
     return value;
   }
 }

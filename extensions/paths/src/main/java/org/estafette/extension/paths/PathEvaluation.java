@@ -3,7 +3,6 @@ package org.estafette.extension.paths;
 import com.google.auto.service.AutoService;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
@@ -16,6 +15,7 @@ import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.cli.model.Evaluation;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
@@ -76,12 +76,10 @@ public final class PathEvaluation implements Evaluation.Provider {
     }
     if (config.model().lora().isEmpty() && asked.baseFormat().isPresent()) {
       throw new ConfigException(
-          "--base-format "
-              + asked.baseFormat().get()
-              + " for "
-              + checkpoint.folder()
-              + ", whose paths are measured in float32 (expected adapters, or a path that"
-              + " `checkpoint export --path P` has written)");
+          Texts.format(
+              "--base-format %s for %s, whose paths are measured in float32 (expected adapters, or"
+                  + " a path that `checkpoint export --path P` has written)",
+              asked.baseFormat().get(), checkpoint.folder()));
     }
   }
 
@@ -94,18 +92,15 @@ public final class PathEvaluation implements Evaluation.Provider {
   }
 
   private static String json(Measurement path) {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "{\"validation_loss\": %s, \"counted_tokens\": %d}",
-        path.terms() == 0 ? "null" : String.format(Locale.ROOT, "%.6f", path.score().loss()),
-        path.counted());
+        path.terms() == 0 ? "null" : Texts.format("%.6f", path.score().loss()), path.counted());
   }
 
   private static String line(int number, Measurement path) {
-    return String.format(Locale.ROOT, "path %-2d         ", number)
+    return Texts.format("path %-2d         ", number)
         + (path.terms() == 0
             ? "got none of the data"
-            : String.format(
-                Locale.ROOT, "%.4f nats over %,d tokens", path.score().loss(), path.counted()));
+            : Texts.format("%.4f nats over %,d tokens", path.score().loss(), path.counted()));
   }
 }

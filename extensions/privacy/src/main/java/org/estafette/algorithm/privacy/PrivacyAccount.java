@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import org.estafette.notice.Require;
 
 /**
  * The rounds that a run has released, and the ε that they cost together. Rényi divergences add up,
@@ -22,16 +23,12 @@ public final class PrivacyAccount {
    */
   public record Rounds(double noise, double sampling, long count) {
     public Rounds {
-      if (!(noise > 0 && sampling > 0 && sampling <= 1 && count >= 0)) {
-        throw new IllegalArgumentException(
-            "noise="
-                + noise
-                + ", sampling="
-                + sampling
-                + ", count="
-                + count
-                + " (expected > 0, in (0, 1], >= 0)");
-      }
+      Require.argument(
+          noise > 0 && sampling > 0 && sampling <= 1 && count >= 0,
+          "noise=%s, sampling=%s, count=%s (expected > 0, in (0, 1], >= 0)",
+          noise,
+          sampling,
+          count);
     }
 
     Rounds times(long rounds) {

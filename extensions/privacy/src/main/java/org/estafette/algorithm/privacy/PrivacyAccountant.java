@@ -1,6 +1,6 @@
 package org.estafette.algorithm.privacy;
 
-import java.util.Locale;
+import org.estafette.notice.Require;
 
 /**
  * Accounts for the privacy loss of rounds with Gaussian noise: Rényi differential privacy of the
@@ -32,11 +32,11 @@ public final class PrivacyAccountant {
    * @param sampling probability with which a worker takes part in a round
    */
   public PrivacyAccountant(double noise, double sampling) {
-    if (!(noise > 0 && sampling > 0 && sampling <= 1)) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT, "noise=%s, sampling=%s (expected > 0, in (0, 1])", noise, sampling));
-    }
+    Require.argument(
+        noise > 0 && sampling > 0 && sampling <= 1,
+        "noise=%s, sampling=%s (expected > 0, in (0, 1])",
+        noise,
+        sampling);
     for (int i = 0; i < ORDERS.length; i++) {
       perRound[i] = divergence(ORDERS[i], noise, sampling);
     }
@@ -132,11 +132,8 @@ public final class PrivacyAccountant {
   static double noiseFor(
       double[] spent, double epsilon, double delta, long rounds, double sampling) {
     double least = Math.max(minEpsilon(delta), Math.nextUp(epsilon(spent, delta)));
-    if (!(epsilon >= least)) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT, "epsilon=%s with delta=%s (expected >= %.3g)", epsilon, delta, least));
-    }
+    Require.argument(
+        epsilon >= least, "epsilon=%s with delta=%s (expected >= %.3g)", epsilon, delta, least);
     double low = 0;
     double high = 1;
     while (new PrivacyAccountant(high, sampling).epsilonAfter(spent, rounds, delta) > epsilon) {

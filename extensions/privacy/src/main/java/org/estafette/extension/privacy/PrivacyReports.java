@@ -2,9 +2,9 @@ package org.estafette.extension.privacy;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.estafette.notice.Texts;
 import org.estafette.training.feature.privacy.PrivacySpent;
 import org.estafette.training.record.extra.Output;
 import org.estafette.training.record.extra.Place;
@@ -27,12 +27,10 @@ public final class PrivacyReports implements ReportExtension {
     Optional<Double> epsilon = PrivacySpent.epsilonIn(extras);
     Optional<Line> line =
         switch (place) {
-          case PROGRESS ->
-              epsilon.map(e -> new Line("epsilon", String.format(Locale.ROOT, "%.2f", e)));
-          case TERMINAL -> epsilon.map(e -> new Line("ε", String.format(Locale.ROOT, "%.2f", e)));
+          case PROGRESS -> epsilon.map(e -> new Line("epsilon", Texts.format("%.2f", e)));
+          case TERMINAL -> epsilon.map(e -> new Line("ε", Texts.format("%.2f", e)));
           case STATUS ->
-              epsilon.map(
-                  e -> new Line("privacy", String.format(Locale.ROOT, "epsilon %.2f spent", e)));
+              epsilon.map(e -> new Line("privacy", Texts.format("epsilon %.2f spent", e)));
           case SUMMARY -> PrivacySpent.in(extras).map(PrivacyReports::line);
           case TILES -> PrivacySpent.in(extras).map(PrivacyReports::tile);
           default -> Optional.empty();
@@ -43,19 +41,15 @@ public final class PrivacyReports implements ReportExtension {
   private static Line line(PrivacySpent s) {
     return new Line(
         "privacy",
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "epsilon %.2f of %.2f for delta %.1e, after %d rounds",
-            s.epsilon(),
-            s.budget(),
-            s.delta(),
-            s.rounds()));
+            s.epsilon(), s.budget(), s.delta(), s.rounds()));
   }
 
   private static Line tile(PrivacySpent s) {
     return new Line(
         "Privacy spent",
-        String.format(Locale.ROOT, "ε %.2f", s.epsilon()),
-        String.format(Locale.ROOT, "of %.2f, for δ %.1e", s.budget(), s.delta()));
+        Texts.format("ε %.2f", s.epsilon()),
+        Texts.format("of %.2f, for δ %.1e", s.budget(), s.delta()));
   }
 }

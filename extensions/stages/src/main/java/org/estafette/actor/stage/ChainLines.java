@@ -2,11 +2,11 @@ package org.estafette.actor.stage;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.algorithm.stage.chain.LayerPlacement.Share;
 import org.estafette.cache.Sizes;
+import org.estafette.notice.Texts;
 import org.estafette.training.feature.stages.StagesSection;
 
 /** Tells users who has which layers, and why. */
@@ -46,8 +46,7 @@ final class ChainLines {
     List<Share> shares = chain.placed.shares();
     Share share = shares.get(stage);
     double speeds = shares.stream().mapToDouble(s -> s.host().speed()).sum();
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%d: %s%s on %s: %.0f %% of the speed, %s of its %s%s%s",
         stage,
         share.layers(),

@@ -14,6 +14,7 @@ import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.chain.ChainPlan;
 import org.estafette.fault.Fault;
+import org.estafette.notice.Require;
 import org.estafette.training.record.PlainText;
 import org.jspecify.annotations.Nullable;
 
@@ -145,10 +146,9 @@ final class StageHost implements Host.Listener, StageThread.Listener {
   private synchronized void on(Signal signal) {
     if (signal instanceof Signal.Load(ChainPlan plan, boolean recompute) && sender != null) {
       int index = plan.stageOn(number);
-      if (index < 0) {
-        throw new IllegalArgumentException(
-            "the coordinator has sent a chain without this host (expected it to be a stage)");
-      }
+      Require.argument(
+          index >= 0,
+          "the coordinator has sent a chain without this host (expected it to be a stage)");
       chain = plan.id();
       loaded = false;
       held = plan.stages().get(index).layers();

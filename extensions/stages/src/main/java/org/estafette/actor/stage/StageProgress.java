@@ -1,11 +1,11 @@
 package org.estafette.actor.stage;
 
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.NumberFormats;
 
 /** Tells the user of a stage host's machine what it does. Thread-safe. */
@@ -50,8 +50,7 @@ final class StageProgress {
   synchronized void loaded() {
     training = true;
     double seconds = (nanos.getAsLong() - loadingSince) / 1e9;
-    notices.accept(
-        Notice.of(Label.LOADED, String.format(Locale.ROOT, "%s in %.1f s", layers, seconds)));
+    notices.accept(Notice.of(Label.LOADED, Texts.format("%s in %.1f s", layers, seconds)));
     line.accept("waiting for the other stages");
   }
 
@@ -64,12 +63,9 @@ final class StageProgress {
     counted = sinceStart;
     if (training && !Double.isNaN(busy)) {
       line.accept(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s: %s tokens, busy %.0f %% of the time",
-              layers,
-              NumberFormats.count(tokens),
-              100 * busy));
+              layers, NumberFormats.count(tokens), 100 * busy));
     }
   }
 

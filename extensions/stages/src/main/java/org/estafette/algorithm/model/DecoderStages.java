@@ -1,7 +1,6 @@
 package org.estafette.algorithm.model;
 
 import java.util.HashSet;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -10,6 +9,7 @@ import java.util.function.Function;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,12 +110,9 @@ public final class DecoderStages {
   public StageModel create(LayerRange range, int sequences, int slots) {
     if (sequences < 1 || slots < 1 || !limits.gradients()) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "sequences=%d, slots=%d, gradients=%b (expected >= 1, and a model that is trained)",
-              sequences,
-              slots,
-              limits.gradients()));
+              sequences, slots, limits.gradients()));
     }
     Layout own = parameters(range);
     boolean trainsBefore =

@@ -1,6 +1,5 @@
 package org.estafette.algorithm.model;
 
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import org.estafette.algorithm.data.Batch;
@@ -8,6 +7,8 @@ import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,9 +207,7 @@ public final class StageModel implements AutoCloseable {
 
   private PassShape load(
       Slot slot, Batch.Tokens batch, DeviceVector parameters, @Nullable DeviceVector in) {
-    if (batch.counted() == 0) {
-      throw new IllegalArgumentException("no token of the micro-batch counts (expected one)");
-    }
+    Require.argument(batch.counted() != 0, "no token of the micro-batch counts (expected one)");
     PassShape shape;
     if (hasMarks(batch)) {
       shape = slot.passes.loadExamples(batch);
@@ -259,13 +258,9 @@ public final class StageModel implements AutoCloseable {
     AttentionShape most = largest.block(0);
     if (batch.size() > most.sequences() || batch.length() > most.tokens()) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "micro-batch of %d sequences of %d tokens (expected at most %d of %d)",
-              batch.size(),
-              batch.length(),
-              most.sequences(),
-              most.tokens()));
+              batch.size(), batch.length(), most.sequences(), most.tokens()));
     }
     return batch.counted() < batch.tokens();
   }

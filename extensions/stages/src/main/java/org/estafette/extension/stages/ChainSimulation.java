@@ -2,7 +2,6 @@ package org.estafette.extension.stages;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -23,6 +22,7 @@ import org.estafette.algorithm.stage.chain.StageNeeds;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.cache.Sizes;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.estafette.simulation.chain.DryStageWork;
 import org.estafette.simulation.chain.OperationTime;
 import org.estafette.simulation.chain.RehearsedTime;
@@ -154,8 +154,7 @@ final class ChainSimulation implements DividedWorkers.Worker, AutoCloseable {
   List<String> division() {
     return IntStream.range(0, plan.size())
         .mapToObj(s ->
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s, stage %d: %s%s at speed %s%s",
                 PeerId.worker(slot),
                 s,

@@ -2,11 +2,11 @@ package org.estafette.extension.stages;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.estafette.actor.stage.StageStatus;
 import org.estafette.algorithm.model.LayerRange;
+import org.estafette.notice.Texts;
 import org.estafette.training.record.NumberFormats;
 import org.estafette.training.record.extra.Output;
 import org.estafette.training.record.extra.Place;
@@ -28,8 +28,7 @@ public final class StageReports implements ReportExtension {
   }
 
   private static String stage(StageStatus s) {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%d of %s: %s on %s%s",
         s.stage(),
         s.chain(),

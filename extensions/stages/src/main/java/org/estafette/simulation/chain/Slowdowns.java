@@ -2,6 +2,7 @@ package org.estafette.simulation.chain;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.notice.Require;
 
 /** The times at which a machine is slow or frozen. Where they overlap, their factors multiply. */
 final class Slowdowns {
@@ -13,16 +14,12 @@ final class Slowdowns {
    * @param factor at least 1; infinite if the machine is frozen, which it must not be for ever
    */
   void add(double from, double until, double factor) {
-    if (!(factor >= 1 && from <= until && Double.isFinite(until))) {
-      throw new IllegalArgumentException(
-          "factor="
-              + factor
-              + " from "
-              + from
-              + " until "
-              + until
-              + " (expected >= 1, and an end)");
-    }
+    Require.argument(
+        factor >= 1 && from <= until && Double.isFinite(until),
+        "factor=%s from %s until %s (expected >= 1, and an end)",
+        factor,
+        from,
+        until);
     periods.add(new Period(from, until, factor));
   }
 

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.data;
 
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Require;
 
 /**
  * Random label-preserving transformations of training images: a horizontal flip with probability ½,
@@ -20,9 +21,7 @@ public record Augmentation(boolean flip, int shift) {
    * @throws IllegalArgumentException if {@code shift} is negative
    */
   public Augmentation {
-    if (shift < 0) {
-      throw new IllegalArgumentException("shift=" + shift + " (expected >= 0)");
-    }
+    Require.argument(shift >= 0, "shift=%s (expected >= 0)", shift);
   }
 
   boolean flips(long key) {

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.data;
 
 import java.util.List;
+import org.estafette.notice.Texts;
 
 /**
  * Normalizes pixel bytes: (byte/255 − mean)/deviation, channel by channel.
@@ -19,11 +20,9 @@ public record ChannelScale(List<Double> means, List<Double> deviations) {
     deviations = List.copyOf(deviations);
     if (means.size() != deviations.size() || deviations.stream().anyMatch(d -> !(d > 0))) {
       throw new IllegalArgumentException(
-          "means="
-              + means
-              + ", deviations="
-              + deviations
-              + " (expected equal lengths, deviations > 0)");
+          Texts.format(
+              "means=%s, deviations=%s (expected equal lengths, deviations > 0)",
+              means, deviations));
     }
   }
 

@@ -1,9 +1,10 @@
 package org.estafette.algorithm.data;
 
 import java.util.Arrays;
-import java.util.Locale;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Labelled images, partitioned by class and iterated like a {@link RowDataset}. The {@link
@@ -62,15 +63,12 @@ public final class ImageDataset implements Images, CountedValidation, IndexedDat
       long partitionSeed,
       long seed) {
     ImageForm form = training.form();
-    if (!validation.form().equals(form) || scale.means().size() != form.channels()) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "validation images of %s, scale of %d channels (expected %s as for training)",
-              validation.form(),
-              scale.means().size(),
-              form));
-    }
+    Require.argument(
+        validation.form().equals(form) && scale.means().size() == form.channels(),
+        "validation images of %s, scale of %d channels (expected %s as for training)",
+        validation.form(),
+        scale.means().size(),
+        form);
     for (int[] labels : new int[][] {training.labels(), validation.labels()}) {
       if (Arrays.stream(labels).anyMatch(l -> l < 0 || l >= classes)) {
         throw new IllegalArgumentException(
@@ -215,13 +213,8 @@ public final class ImageDataset implements Images, CountedValidation, IndexedDat
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%,d images of %s in %d classes and %d shards, %,d for validation",
-        training.rows(),
-        form(),
-        classes,
-        shards.count(),
-        validation.rows());
+        training.rows(), form(), classes, shards.count(), validation.rows());
   }
 }

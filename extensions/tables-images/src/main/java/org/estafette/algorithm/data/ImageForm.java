@@ -1,7 +1,7 @@
 package org.estafette.algorithm.data;
 
-import java.util.Locale;
 import org.apiguardian.api.API;
+import org.estafette.notice.Require;
 
 /**
  * Size of an image. Its values are stored in (row, column, channel) order, the layout that {@link
@@ -17,15 +17,12 @@ public record ImageForm(int height, int width, int channels) {
    * @throws IllegalArgumentException if a size is below 1
    */
   public ImageForm {
-    if (height < 1 || width < 1 || channels < 1) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "height=%d, width=%d, channels=%d (expected all >= 1)",
-              height,
-              width,
-              channels));
-    }
+    Require.argument(
+        height >= 1 && width >= 1 && channels >= 1,
+        "height=%d, width=%d, channels=%d (expected all >= 1)",
+        height,
+        width,
+        channels);
     Math.multiplyExact(Math.multiplyExact(height, width), channels);
   }
 

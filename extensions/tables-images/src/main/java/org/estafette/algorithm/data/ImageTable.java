@@ -1,6 +1,7 @@
 package org.estafette.algorithm.data;
 
-import java.util.Locale;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Images as bytes, 0 … 255, each with a class: a quarter of the memory that floats would take. The
@@ -15,15 +16,12 @@ public record ImageTable(ImageForm form, byte[] pixels, int[] labels) {
    * @throws IllegalArgumentException if the lengths do not fit
    */
   public ImageTable {
-    if (labels.length < 1 || pixels.length != (long) form.size() * labels.length) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "pixels=%d, labels=%d (expected pixels = %d * labels, labels >= 1)",
-              pixels.length,
-              labels.length,
-              form.size()));
-    }
+    Require.argument(
+        labels.length >= 1 && pixels.length == (long) form.size() * labels.length,
+        "pixels=%d, labels=%d (expected pixels = %d * labels, labels >= 1)",
+        pixels.length,
+        labels.length,
+        form.size());
   }
 
   public int rows() {
@@ -39,13 +37,9 @@ public record ImageTable(ImageForm form, byte[] pixels, int[] labels) {
     long size = (long) rows * form.size();
     if (size > Integer.MAX_VALUE - 8) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%d images of %s are %d bytes (expected at most %d)",
-              rows,
-              form,
-              size,
-              Integer.MAX_VALUE - 8));
+              rows, form, size, Integer.MAX_VALUE - 8));
     }
     HeapRoom.check(rows, size);
     return new ImageTable(form, new byte[(int) size], new int[rows]);

@@ -1,10 +1,10 @@
 package org.estafette.algorithm.image;
 
 import java.util.List;
-import java.util.Locale;
 import org.estafette.algorithm.data.ChannelScale;
 import org.estafette.algorithm.data.ImageForm;
 import org.estafette.algorithm.data.ImageTable;
+import org.estafette.notice.Texts;
 
 /**
  * The binary format of CIFAR-10 (Krizhevsky 2009): records of a label byte and 32×32 pixels of red,
@@ -43,13 +43,10 @@ public final class Cifar10 {
     for (Part part : parts) {
       if (part.bytes().length == 0 || part.bytes().length % RECORD != 0) {
         throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "%s: %d bytes (expected records of %d bytes: the file is truncated or not in"
                     + " CIFAR-10's binary format)",
-                part.name(),
-                part.bytes().length,
-                RECORD));
+                part.name(), part.bytes().length, RECORD));
       }
       rows += part.bytes().length / RECORD;
     }
@@ -60,12 +57,9 @@ public final class Cifar10 {
         int label = part.bytes()[at] & 0xFF;
         if (label >= CLASSES) {
           throw new IllegalArgumentException(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "%s: label %d at byte %d (expected 0 … 9: this is not a CIFAR-10 file)",
-                  part.name(),
-                  label,
-                  at));
+                  part.name(), label, at));
         }
         table.labels()[row] = label;
         interleave(part.bytes(), at + 1, table.pixels(), row * FORM.size());

@@ -25,6 +25,7 @@ import org.estafette.device.image.GroupShape;
 import org.estafette.device.image.ImageOps;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,9 +58,7 @@ public final class ConvNet implements Classifier, InputGradients {
    * @throws IllegalArgumentException if the batch is below 1
    */
   public ConvNet(Device device, ConvNetConfig config, int batch) {
-    if (batch < 1) {
-      throw new IllegalArgumentException("batch=" + batch + " (expected >= 1)");
-    }
+    Require.argument(batch >= 1, "batch=%s (expected >= 1)", batch);
     this.device = device;
     this.ops = ImageOps.of(device);
     this.config = config;

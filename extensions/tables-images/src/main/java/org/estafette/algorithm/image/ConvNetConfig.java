@@ -1,9 +1,10 @@
 package org.estafette.algorithm.image;
 
 import java.util.List;
-import java.util.Locale;
 import org.estafette.algorithm.data.ImageForm;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Sizes of a small convolutional network for classification: a block for each entry of {@code
@@ -34,24 +35,18 @@ public record ConvNetConfig(ImageForm form, List<Integer> channels, int groups, 
         || channels.isEmpty()
         || channels.stream().anyMatch(c -> c < 1 || c % all != 0)) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "channels=%s, groups=%d, classes=%d (expected channels that are multiples of groups,"
                   + " groups >= 1, classes >= 2)",
-              channels,
-              groups,
-              classes));
+              channels, groups, classes));
     }
     int poolings = channels.size() - 1;
-    if (Math.min(form.height(), form.width()) >> poolings < 1) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "channels=%s for images of %s (expected fewer blocks: each but the last halves the"
-                  + " image)",
-              channels,
-              form));
-    }
+    Require.argument(
+        Math.min(form.height(), form.width()) >> poolings >= 1,
+        "channels=%s for images of %s (expected fewer blocks: each but the last halves the"
+            + " image)",
+        channels,
+        form);
   }
 
   int blocks() {

@@ -2,7 +2,6 @@ package org.estafette.algorithm.image;
 
 import com.google.auto.service.AutoService;
 import java.util.Collections;
-import java.util.Locale;
 import org.estafette.algorithm.data.Augmentation;
 import org.estafette.algorithm.data.ChannelScale;
 import org.estafette.algorithm.data.Dataset;
@@ -17,6 +16,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.notice.Require;
 
 /**
  * Synthetic images, which need no download: each class is a texture. Each class has a tile of
@@ -52,27 +52,21 @@ public record ImageTask(
    * @throws IllegalArgumentException if a number is out of its range
    */
   public ImageTask {
-    if (side < TILE || channels < 1 || classes < 2) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "side=%d, channels=%d, classes=%d (expected >= %d, >= 1, >= 2)",
-              side,
-              channels,
-              classes,
-              TILE));
-    }
-    if (rows < classes || validationRows < classes || !(noise >= 0)) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "rows=%d, validationRows=%d, noise=%s (expected at least %d rows, one per class, and"
-                  + " noise >= 0)",
-              rows,
-              validationRows,
-              noise,
-              classes));
-    }
+    Require.argument(
+        side >= TILE && channels >= 1 && classes >= 2,
+        "side=%d, channels=%d, classes=%d (expected >= %d, >= 1, >= 2)",
+        side,
+        channels,
+        classes,
+        TILE);
+    Require.argument(
+        rows >= classes && validationRows >= classes && noise >= 0,
+        "rows=%d, validationRows=%d, noise=%s (expected at least %d rows, one per class, and"
+            + " noise >= 0)",
+        rows,
+        validationRows,
+        noise,
+        classes);
   }
 
   /**

@@ -3,7 +3,6 @@ package org.estafette.algorithm.table;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.IndexedDataset;
 import org.estafette.algorithm.data.Partition;
@@ -11,6 +10,8 @@ import org.estafette.algorithm.data.RowDataset;
 import org.estafette.algorithm.data.RowShards;
 import org.estafette.algorithm.data.RowTable;
 import org.estafette.algorithm.data.StoredRows;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * The rows of tables with a {@link TableSchema}. A shard is a site, or a part of one, and need not
@@ -30,17 +31,11 @@ public final class TableDataset implements StoredRows, IndexedDataset {
       TableSchema schema, RowTable training, RowTable validation, RowShards shards) {
     if (training.width() != schema.width() || validation.width() != schema.width()) {
       throw new IllegalArgumentException(
-          "widths="
-              + training.width()
-              + ", "
-              + validation.width()
-              + " (expected the schema's, "
-              + schema.width()
-              + ")");
+          Texts.format(
+              "widths=%s, %s (expected the schema's, %s)",
+              training.width(), validation.width(), schema.width()));
     }
-    if (validation.rows() < 1) {
-      throw new IllegalArgumentException("no validation rows (expected at least one)");
-    }
+    Require.argument(validation.rows() >= 1, "no validation rows (expected at least one)");
     this.schema = schema;
     this.training = training;
     this.validation = validation;
@@ -157,8 +152,7 @@ public final class TableDataset implements StoredRows, IndexedDataset {
   @Override
   public String toString() {
     long numeric = schema.columns().stream().filter(TableSchema.Column::isNumeric).count();
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%,d rows, and %,d for validation; columns: %d numeric, %d categorical; %d classes",
         training.rows(),
         validationSamples(),

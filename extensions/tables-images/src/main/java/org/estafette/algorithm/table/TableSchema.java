@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +34,10 @@ public final class TableSchema {
       checkDistinct("category of " + name, categories);
       if (!Double.isFinite(mean) || !Double.isFinite(deviation) || deviation <= 0) {
         throw new IllegalArgumentException(
-            "column "
-                + name
-                + " has mean="
-                + mean
-                + ", deviation="
-                + deviation
-                + " (expected finite numbers, and a deviation above 0)");
+            Texts.format(
+                "column %s has mean=%s, deviation=%s (expected finite numbers, and a deviation"
+                    + " above 0)",
+                name, mean, deviation));
       }
     }
 
@@ -86,14 +85,11 @@ public final class TableSchema {
    */
   public TableSchema(
       List<Column> columns, List<Modality> groups, String label, List<String> classes) {
-    if (columns.isEmpty() || classes.size() < 2) {
-      throw new IllegalArgumentException(
-          "columns="
-              + columns.size()
-              + ", classes="
-              + classes.size()
-              + " (expected at least one column and two classes)");
-    }
+    Require.argument(
+        !columns.isEmpty() && classes.size() >= 2,
+        "columns=%s, classes=%s (expected at least one column and two classes)",
+        columns.size(),
+        classes.size());
     this.columns = List.copyOf(columns);
     this.label = label;
     this.classes = List.copyOf(classes);

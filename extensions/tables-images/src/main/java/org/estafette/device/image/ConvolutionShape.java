@@ -1,7 +1,7 @@
 package org.estafette.device.image;
 
-import java.util.Locale;
 import org.estafette.kernel.image.Windows;
+import org.estafette.notice.Require;
 
 /**
  * Dimensions of a convolution.
@@ -15,11 +15,8 @@ public record ConvolutionShape(int images, Windows windows, int filters) {
    * @throws IllegalArgumentException if a size is below 1
    */
   public ConvolutionShape {
-    if (images < 1 || filters < 1) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT, "images=%d, filters=%d (expected both >= 1)", images, filters));
-    }
+    Require.argument(
+        images >= 1 && filters >= 1, "images=%d, filters=%d (expected both >= 1)", images, filters);
   }
 
   /** Output pixels of the whole batch, which are the rows of the matrix product. */

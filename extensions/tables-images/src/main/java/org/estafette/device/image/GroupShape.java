@@ -1,6 +1,6 @@
 package org.estafette.device.image;
 
-import java.util.Locale;
+import org.estafette.notice.Require;
 
 /**
  * Dimensions of a group norm.
@@ -17,20 +17,17 @@ public record GroupShape(int images, int pixels, int channels, int groups) {
    *     channels}
    */
   public GroupShape {
-    if (images < 1 || pixels < 1 || channels < 1) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "images=%d, pixels=%d, channels=%d (expected all >= 1)",
-              images,
-              pixels,
-              channels));
-    }
-    if (groups < 1 || channels % groups != 0) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT, "groups=%d (expected a divisor of channels=%d)", groups, channels));
-    }
+    Require.argument(
+        images >= 1 && pixels >= 1 && channels >= 1,
+        "images=%d, pixels=%d, channels=%d (expected all >= 1)",
+        images,
+        pixels,
+        channels);
+    Require.argument(
+        groups >= 1 && channels % groups == 0,
+        "groups=%d (expected a divisor of channels=%d)",
+        groups,
+        channels);
   }
 
   /** Elements of the input and of the output. */

@@ -1,7 +1,7 @@
 package org.estafette.methods.flow;
 
 import java.util.Arrays;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 import org.hipparchus.linear.DecompositionSolver;
 import org.hipparchus.linear.LUDecomposition;
 import org.hipparchus.linear.MatrixUtils;
@@ -26,13 +26,10 @@ public final class Affine implements FlowLayer {
     forward = new Dense(weight, bias);
     if (forward.inputs() != weight.length || weight.length > MAX_WIDTH) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "a matrix of %d by %d (expected a square one of at most %d rows, or a vector of"
                   + " scales)",
-              weight.length,
-              forward.inputs(),
-              MAX_WIDTH));
+              weight.length, forward.inputs(), MAX_WIDTH));
     }
     RealMatrix matrix = MatrixUtils.createRealMatrix(weight);
     DecompositionSolver solver = new LUDecomposition(matrix, Double.MIN_NORMAL).getSolver();

@@ -1,7 +1,7 @@
 package org.estafette.methods.flow;
 
 import java.util.List;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /**
  * An affine coupling layer of Real NVP (Dinh et al., arXiv 1605.08803). The features of the mask m
@@ -37,8 +37,7 @@ public final class Coupling implements FlowLayer {
     }
     if (!fits || size != width) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s has weights of the shapes %s (expected layers that lead from %d features to %d)",
               name,
               layers.stream().map(l -> List.of(l.outputs(), l.inputs())).toList(),

@@ -1,6 +1,7 @@
 package org.estafette.methods.flow;
 
 import java.util.Arrays;
+import org.estafette.notice.Require;
 
 /** y = W·x + b. The arrays are neither copied nor modified. */
 public final class Dense {
@@ -12,14 +13,11 @@ public final class Dense {
    * @throws IllegalArgumentException if there is not one bias for each row
    */
   public Dense(double[][] weight, double[] bias) {
-    if (weight.length == 0 || weight.length != bias.length) {
-      throw new IllegalArgumentException(
-          "a weight of "
-              + weight.length
-              + " rows with "
-              + bias.length
-              + " biases (expected one for each row)");
-    }
+    Require.argument(
+        weight.length != 0 && weight.length == bias.length,
+        "a weight of %s rows with %s biases (expected one for each row)",
+        weight.length,
+        bias.length);
     this.weight = weight;
     this.bias = bias;
   }

@@ -1,6 +1,7 @@
 package org.estafette.methods.flow;
 
 import java.util.Arrays;
+import org.estafette.notice.Require;
 
 /** z = w ⊙ x + b: an affine layer with a diagonal matrix, such as Glow's activation norm. */
 public final class Scaling implements FlowLayer, FlowLayer.Pass {
@@ -13,10 +14,11 @@ public final class Scaling implements FlowLayer, FlowLayer.Pass {
    * @throws IllegalArgumentException if a scale is 0, or the lengths differ
    */
   public Scaling(double[] weight, double[] bias) {
-    if (weight.length != bias.length) {
-      throw new IllegalArgumentException(
-          weight.length + " scales with " + bias.length + " biases (expected one for each scale)");
-    }
+    Require.argument(
+        weight.length == bias.length,
+        "%s scales with %s biases (expected one for each scale)",
+        weight.length,
+        bias.length);
     if (Arrays.stream(weight).anyMatch(w -> w == 0)) {
       throw new IllegalArgumentException("a scale of 0 (expected none: it cannot be undone)");
     }

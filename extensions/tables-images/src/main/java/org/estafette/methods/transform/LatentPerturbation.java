@@ -1,6 +1,5 @@
 package org.estafette.methods.transform;
 
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Images;
@@ -10,6 +9,7 @@ import org.estafette.algorithm.train.DataTransform;
 import org.estafette.device.DeviceVector;
 import org.estafette.methods.flow.Flow;
 import org.estafette.methods.flow.FlowLayer;
+import org.estafette.notice.Texts;
 
 /**
  * Semantic perturbations with normalizing flows (Yüksel et al., arXiv 2108.07958). Each row x
@@ -100,11 +100,8 @@ public final class LatentPerturbation implements DataTransform {
     int width = width(data);
     if (flow.width() != width) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "a flow of %d features (expected %d, as the data has)",
-              flow.width(),
-              width));
+          Texts.format(
+              "a flow of %d features (expected %d, as the data has)", flow.width(), width));
     }
     this.data = data;
     this.plan = plan;

@@ -8,7 +8,6 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +44,7 @@ import org.estafette.format.tokenizer.ChatTokenizer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
+import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 
 /** The data of a run if it consists of chats, completions or preferences; held in memory. */
@@ -231,12 +231,10 @@ public final class ChatData implements AutoCloseable {
       report(
           Notice.of(
               Label.CHATS,
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "%,d of %,d records for validation are left out, because the training data has"
                       + " their prompts",
-                  all - validation.size(),
-                  all)));
+                  all - validation.size(), all)));
     }
   }
 
@@ -257,21 +255,17 @@ public final class ChatData implements AutoCloseable {
     if (shared > copies || (shared > 0 && names.problems())) {
       report(
           Notice.caution(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "%,d of %,d held-out prompts are also in the training data, so the validation is"
                       + " too optimistic; give --validation a file with other prompts",
-                  shared,
-                  asked.size())));
+                  shared, asked.size())));
     } else if (copies > 0) {
       report(
           Notice.caution(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "%,d of %,d validation examples are also in the training data, so the"
                       + " validation loss is too optimistic; remove them from one of the two",
-                  copies,
-                  heldOut.size() / sides)));
+                  copies, heldOut.size() / sides)));
     }
   }
 
@@ -469,13 +463,11 @@ public final class ChatData implements AutoCloseable {
     if (foreseen || tally.tokens() > MAX_TOKENS) {
       throw new UnreadableDataException(
           corpus.path().toString(),
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "its chats have about %,.0f million tokens (expected at most %,d million, which fill"
                   + " half of Java's heap); read a part with data.max-bytes, or allow more memory,"
                   + " as with ESTAFETTE_OPTS=-Xmx16g",
-              (tokensBefore + expected) / 1e6,
-              MAX_TOKENS / 1_000_000));
+              (tokensBefore + expected) / 1e6, MAX_TOKENS / 1_000_000));
     }
   }
 

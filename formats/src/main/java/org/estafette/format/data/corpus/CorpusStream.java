@@ -36,6 +36,7 @@ import org.estafette.format.data.folder.SplitFiles;
 import org.estafette.format.data.folder.UnsupportedFormats;
 import org.estafette.format.data.folder.ZipScanner;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.FileVersion;
 import org.jspecify.annotations.Nullable;
 
@@ -369,25 +370,20 @@ public final class CorpusStream implements AutoCloseable {
       all.add(Notice.note("and " + (ofCsv.size() - MAX_CSV_NOTICES) + " more such notes"));
     }
     if (binaryFiles > 0) {
-      all.add(
-          Notice.plain(
-              String.format(Locale.ROOT, "skipped %,d files that are not text", binaryFiles)));
+      all.add(Notice.plain(Texts.format("skipped %,d files that are not text", binaryFiles)));
     }
     if (readAsText > 0) {
       all.add(
           Notice.plain(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "read %,d files of records as plain text, because they have no \"%s\""
                       + " (data.field)",
-                  readAsText,
-                  field)));
+                  readAsText, field)));
     }
     if (recordsWithoutText > 0) {
       all.add(
           Notice.plain(
-              String.format(
-                  Locale.ROOT, "skipped %,d records without \"%s\"", recordsWithoutText, field)));
+              Texts.format("skipped %,d records without \"%s\"", recordsWithoutText, field)));
     }
     return all;
   }

@@ -5,6 +5,7 @@ import org.estafette.format.chat.FieldNames;
 import org.estafette.format.data.file.CsvRecords;
 import org.estafette.format.data.file.Records;
 import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Makes a document of the text field of each record. */
@@ -52,13 +53,9 @@ final class RecordTexts {
       missing =
           new UnreadableDataException(
               file,
-              records.position()
-                  + ": there is no text in \""
-                  + field
-                  + "\" (expected one of "
-                  + records.fields()
-                  + " in data.field)"
-                  + advice(records));
+              Texts.format(
+                  "%s: there is no text in \"%s\" (expected one of %s in data.field)%s",
+                  records.position(), field, records.fields(), advice(records)));
     }
     if (++withoutText == Records.MAX_WITHOUT_TEXT) {
       checkTexts();

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -24,6 +23,7 @@ import org.estafette.format.data.folder.SplitFiles;
 import org.estafette.format.data.folder.UnsupportedFormats;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /**
  * Keeps a run from training on the small files beside data that it cannot read. Pictures, sound and
@@ -121,8 +121,7 @@ public final class SkippedData {
       String first = unread.getFirst().name();
       throw new UnreadableDataException(
           path.toString(),
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "most of its data would be skipped: %s, with %,d bytes beside %,d that can be read."
                   + " %s %s. To train on the rest alone, move it into a folder of its own",
               SplitFiles.listed(DocumentCandidate.names(unread)),

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a table below the header that names its columns, which {@link CsvForm} finds. */
@@ -109,14 +110,10 @@ public final class CsvRecords implements Records {
         && row.stream().skip(columns.size()).anyMatch(c -> !c.isBlank())) {
       throw new UnreadableDataException(
           file,
-          position()
-              + " has "
-              + row.size()
-              + " cells (expected "
-              + columns.size()
-              + ", as in the header in line "
-              + (form.above() + 1)
-              + "): put a text that contains the separator in double quotes");
+          Texts.format(
+              "%s has %s cells (expected %s, as in the header in line %s): put a text that contains"
+                  + " the separator in double quotes",
+              position(), row.size(), columns.size(), form.above() + 1));
     }
     if (found && firstSpaced == 0 && wantedColumns.stream().anyMatch(this::isSpaced)) {
       firstSpaced = line;

@@ -1,6 +1,6 @@
 package org.estafette.format.data.file;
 
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** Writes counts for the messages about data. */
 public final class Phrases {
@@ -9,6 +9,6 @@ public final class Phrases {
 
   /** Such as "1 row" or "2,000 rows". */
   public static String count(long count, String noun) {
-    return String.format(Locale.ROOT, "%,d %s%s", count, noun, count == 1 ? "" : "s");
+    return Texts.format("%,d %s%s", count, noun, count == 1 ? "" : "s");
   }
 }

@@ -2,11 +2,11 @@ package org.estafette.format.data.folder;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /**
  * The names of a folder's files, by what they are for.
@@ -72,7 +72,7 @@ public record SplitFiles(
     String first = String.join(", ", names.subList(0, Math.min(names.size(), MAX_NAMES)));
     return names.size() <= MAX_NAMES
         ? first
-        : String.format(Locale.ROOT, "%s and %,d more", first, names.size() - MAX_NAMES);
+        : Texts.format("%s and %,d more", first, names.size() - MAX_NAMES);
   }
 
   private static List<String> concat(List<String> first, List<String> second) {

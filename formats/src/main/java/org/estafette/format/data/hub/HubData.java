@@ -29,6 +29,7 @@ import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.Snapshot;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -275,11 +276,10 @@ public final class HubData {
     String script = repository.substring(repository.indexOf('/') + 1) + ".py";
     return files.names(List.of("")).contains(script)
         ? new ModelFileException(
-            "it has only the script "
-                + script
-                + ", which is never run (expected files "
-                + FORMATS
-                + "); look for a copy in Parquet, or save its records with Python")
+            Texts.format(
+                "it has only the script %s, which is never run (expected files %s); look for a copy"
+                    + " in Parquet, or save its records with Python",
+                script, FORMATS))
         : files.lacking("files " + FORMATS);
   }
 
@@ -371,11 +371,9 @@ public final class HubData {
    */
   private IOException choose(String seen, Collection<String> choices, List<String> example) {
     return new ModelFileException(
-        seen
-            + " (expected one of "
-            + listed(choices)
-            + "); name it as in "
-            + new DataSetName(name.hub(), example));
+        Texts.format(
+            "%s (expected one of %s); name it as in %s",
+            seen, listed(choices), new DataSetName(name.hub(), example)));
   }
 
   private static String listed(Collection<String> names) {

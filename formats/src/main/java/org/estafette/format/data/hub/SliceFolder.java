@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.data.file.Phrases;
+import org.estafette.notice.Texts;
 
 /**
  * Saves slices of a data set as files of their own. Readers and nodes then need not know of slices,
@@ -60,11 +60,10 @@ final class SliceFolder {
     if (before <= start) {
       String size = Phrases.count(slice.needsCount() ? count : before, "record");
       throw new ModelFileException(
-          "the slice of "
-              + slice.split()
-              + " is empty (expected a start before its end"
-              + (slice.needsCount() || start < end ? ", within the split's " + size : "")
-              + ")");
+          Texts.format(
+              "the slice of %s is empty (expected a start before its end%s)",
+              slice.split(),
+              slice.needsCount() || start < end ? ", within the split's " + size : ""));
     }
   }
 
@@ -77,9 +76,7 @@ final class SliceFolder {
   }
 
   private long copy(String file, long from, long to) throws IOException {
-    Path copy =
-        folder.resolve(
-            String.format(Locale.ROOT, "slice-%05d%s", written++, RecordCopier.ending(file)));
+    Path copy = folder.resolve(Texts.format("slice-%05d%s", written++, RecordCopier.ending(file)));
     long read;
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(copy))) {
       read = RecordCopier.copy(subset.files().fetch(file), from, to, out);

@@ -36,6 +36,7 @@ import org.estafette.format.data.token.TokenCache;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -236,11 +237,9 @@ final class BlockCache {
         notices.accept(
             Notice.of(
                 Label.WAITING,
-                "for the next block of the corpus"
-                    + cause
-                    + " ("
-                    + waited.toSeconds()
-                    + " s so far)"));
+                Texts.format(
+                    "for the next block of the corpus%s (%s s so far)",
+                    cause, waited.toSeconds())));
         due = waited.multipliedBy(4).plus(QUIET);
         told = true;
       }

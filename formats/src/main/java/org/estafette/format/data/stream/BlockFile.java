@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.data.TokenArray;
+import org.estafette.notice.Texts;
 
 /**
  * The tokens of a block on disk: those for training, the held-out ones, and the numbers of both in
@@ -146,12 +147,10 @@ final class BlockFile implements AutoCloseable {
   private static int checked(int token, int vocabulary) throws IOException {
     if (token < 0 || token >= vocabulary) {
       throw new IOException(
-          "the data contains token "
-              + token
-              + " (expected below "
-              + vocabulary
-              + ", the vocabulary size): set data.tokenizer to the tokenizer that produced the"
-              + " data");
+          Texts.format(
+              "the data contains token %s (expected below %s, the vocabulary size): set"
+                  + " data.tokenizer to the tokenizer that produced the data",
+              token, vocabulary));
     }
     return token;
   }

@@ -9,7 +9,6 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /**
  * Adds up what a run on a streamed corpus has left out as damaged, and what it has repeated because
@@ -209,13 +209,9 @@ public final class CorpusFaults {
             .collect(Collectors.joining(" "));
     return count == 1
         ? "The run left out damaged data of " + each
-        : String.format(
-            Locale.ROOT,
+        : Texts.format(
             "The run left out damaged data of %,d files: %s. %s%s",
-            count,
-            amounts(lost),
-            count > named.size() ? "These were found first. " : "",
-            each);
+            count, amounts(lost), count > named.size() ? "These were found first. " : "", each);
   }
 
   private static String amounts(Map<Damage.Kind, Amount> all) {
@@ -231,8 +227,7 @@ public final class CorpusFaults {
     }
     return "The run repeated "
         + repeated.entrySet().stream()
-            .map(one ->
-                String.format(Locale.ROOT, "about %,d tokens of %s", one.getValue(), one.getKey()))
+            .map(one -> Texts.format("about %,d tokens of %s", one.getValue(), one.getKey()))
             .collect(Collectors.joining(" and "))
         + ", because blocks had fewer than expected."
         + (index.sources().stream().allMatch(source -> source.counted())

@@ -1,6 +1,8 @@
 package org.estafette.format.data.stream;
 
 import java.util.Locale;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * What a piece of a corpus has lost to one kind of fault.
@@ -40,9 +42,8 @@ record Damage(
     String amount(long count, long bytes) {
       String plural = count == 1 ? "" : "s";
       return switch (this) {
-        case LINES ->
-            String.format(Locale.ROOT, "%,d broken line%s of %,d bytes", count, plural, bytes);
-        case RECORDS -> String.format(Locale.ROOT, "%,d record%s without text", count, plural);
+        case LINES -> Texts.format("%,d broken line%s of %,d bytes", count, plural, bytes);
+        case RECORDS -> Texts.format("%,d record%s without text", count, plural);
         case TOKENS ->
             String.format(
                 Locale.ROOT,
@@ -53,7 +54,7 @@ record Damage(
         case UNREADABLE ->
             bytes == 0
                 ? "an unknown amount of text"
-                : String.format(Locale.ROOT, "up to %,d unreadable bytes", bytes);
+                : Texts.format("up to %,d unreadable bytes", bytes);
       };
     }
   }
@@ -73,13 +74,17 @@ record Damage(
   }
 
   Damage {
-    if (piece < 0 || piece >= MOST_PIECES || file < 0 || file > piece || (at | count | bytes) < 0) {
-      throw new IllegalArgumentException("there is no such piece of a corpus");
-    }
+    Require.argument(
+        piece >= 0
+            && piece < MOST_PIECES
+            && file >= 0
+            && file <= piece
+            && (at | count | bytes) >= 0,
+        "there is no such piece of a corpus");
   }
 
   /** The place in the file, and the reason. */
   String place() {
-    return String.format(Locale.ROOT, "%s %,d", unit.words, at) + " (" + reason + ")";
+    return Texts.format("%s %,d", unit.words, at) + " (" + reason + ")";
   }
 }

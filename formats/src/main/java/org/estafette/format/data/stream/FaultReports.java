@@ -8,10 +8,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.format.model.KnownDigests;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,17 +80,8 @@ final class FaultReports {
 
   private static String name(
       int kind, int unit, int source, int piece, long at, long count, long bytes) {
-    return String.format(
-        Locale.ROOT,
-        "%s%x%x%04x%08x%012x%010x%012x",
-        PREFIX,
-        kind,
-        unit,
-        source,
-        piece,
-        at,
-        count,
-        bytes);
+    return Texts.format(
+        "%s%x%x%04x%08x%012x%010x%012x", PREFIX, kind, unit, source, piece, at, count, bytes);
   }
 
   synchronized void damage(int source, Damage damage) {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +17,7 @@ import org.estafette.format.data.file.RangeFile;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,12 +102,9 @@ final class PackedFiles {
     notices.accept(
         Notice.of(
             Label.FILES,
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "passing over the beginning of %s, which can only be read in order: %s of %s",
-                VisibleText.of(file.name()),
-                Sizes.bytes(done),
-                Sizes.bytes(goal))));
+                VisibleText.of(file.name()), Sizes.bytes(done), Sizes.bytes(goal))));
   }
 
   /** The unpacker that is nearest before a piece, or a new one. */

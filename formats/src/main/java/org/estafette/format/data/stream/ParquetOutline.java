@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.estafette.notice.Require;
 
 /**
  * Where the footer of a Parquet file describes the row groups of each piece. A footer may have
@@ -102,9 +103,7 @@ final class ParquetOutline {
   }
 
   private static void skip(ByteBuffer in, int type, int depth) {
-    if (depth > MAX_DEPTH) {
-      throw new IllegalArgumentException("nested too deeply");
-    }
+    Require.argument(depth <= MAX_DEPTH, "nested too deeply");
     switch (type) {
       case TRUE, FALSE, BYTE -> in.get();
       case SHORT, INT, LONG -> number(in);
@@ -145,9 +144,7 @@ final class ParquetOutline {
   /** A number of bytes or elements, which must all be there. */
   private static int count(ByteBuffer in) {
     long count = number(in);
-    if (count < 0 || count > in.remaining()) {
-      throw new IllegalArgumentException("size " + count);
-    }
+    Require.argument(count >= 0 && count <= in.remaining(), "size %s", count);
     return (int) count;
   }
 

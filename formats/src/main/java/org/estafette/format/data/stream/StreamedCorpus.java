@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +28,8 @@ import org.estafette.format.data.folder.DataSetName;
 import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.hub.HubData;
 import org.estafette.format.hub.Hub;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,10 +84,9 @@ public final class StreamedCorpus implements CorpusBlocks {
   }
 
   private static StreamedText openOwn(DatasetRequest request) throws IOException {
-    if (request.text("path", "").isEmpty()) {
-      throw new IllegalArgumentException(
-          "a streamed text without --data (expected the files or the name of a corpus)");
-    }
+    Require.argument(
+        !request.text("path", "").isEmpty(),
+        "a streamed text without --data (expected the files or the name of a corpus)");
     Tokenizer tokenizer = TextRequest.tokenizer(request);
     OwnCorpus own = new OwnCorpus(request, tokenizer);
     for (CorpusListing listing : own.listings()) {
@@ -115,11 +115,10 @@ public final class StreamedCorpus implements CorpusBlocks {
     Tokenizer tokenizer = TextRequest.tokenizer(request);
     CorpusIndex index = index(coordinator);
     JoinedCorpus joined = new JoinedCorpus(index, coordinator, request, tokenizer);
-    if (index.digest().isEmpty() && !joined.readsAllItself()) {
-      throw new IllegalArgumentException(
-          "this node lacks the run's data, and the coordinator keeps it to itself"
-              + " (files.serve-data); bring a copy, or data of this node's own, with --data PATH");
-    }
+    Require.argument(
+        !index.digest().isEmpty() || joined.readsAllItself(),
+        "this node lacks the run's data, and the coordinator keeps it to itself"
+            + " (files.serve-data); bring a copy, or data of this node's own, with --data PATH");
     BlockCache cache = cache(joined, request, tokenizer);
     FaultReports reports = new FaultReports(coordinator);
     return text(
@@ -199,14 +198,11 @@ public final class StreamedCorpus implements CorpusBlocks {
       StreamedCorpus corpus, TracedData trace, DatasetRequest request, Tokenizer tokenizer) {
     CorpusIndex index = corpus.index;
     List<Double> weights = request.get(TextRequest.WEIGHTS);
-    if (!weights.isEmpty() && weights.size() != index.sources().size()) {
-      throw new IllegalArgumentException(
-          "data.weights has "
-              + weights.size()
-              + " numbers (expected "
-              + index.sources().size()
-              + ", one for each --data)");
-    }
+    Require.argument(
+        weights.isEmpty() || weights.size() == index.sources().size(),
+        "data.weights has %s numbers (expected %s, one for each --data)",
+        weights.size(),
+        index.sources().size());
     return new StreamedText(
         corpus,
         tokenizer,
@@ -289,12 +285,10 @@ public final class StreamedCorpus implements CorpusBlocks {
       if ((known.counted() || block == 0) && tokens != known.tokens()[block] && !explained) {
         throw new UnreadableDataException(
             known.name(),
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "a block has %,d tokens (expected %,d, as when the run began); put back the files"
                     + " that have changed",
-                tokens,
-                known.tokens()[block]));
+                tokens, known.tokens()[block]));
       }
       return tokens;
     } catch (IOException e) {

@@ -14,7 +14,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,6 +48,7 @@ import org.estafette.format.data.text.DocumentEncoder;
 import org.estafette.format.data.text.DocumentSplitter;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -440,9 +440,7 @@ final class TextPieces implements Pieces {
     long size = lines == null ? to - from : lines.length;
     String label =
         file.name()
-            + (lines == null || piece == 0
-                ? ""
-                : String.format(Locale.ROOT, ", counted from byte %,d", from));
+            + (lines == null || piece == 0 ? "" : Texts.format(", counted from byte %,d", from));
     return CorpusStream.ofPiece(
         label,
         new DocumentCandidate(

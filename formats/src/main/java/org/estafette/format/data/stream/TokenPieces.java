@@ -17,6 +17,7 @@ import org.estafette.format.data.file.DataFile;
 import org.estafette.format.data.file.RangeFile;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.token.TokenFile;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 
 /** Ranges of the token files on a disk. */
@@ -135,11 +136,10 @@ final class TokenPieces implements Pieces {
         new UnreadableDataException(
             file.path().toString(),
             at,
-            found
-                + " (expected 0 to "
-                + (vocabulary - 1)
-                + "), and more such tokens all over: give the tokenizer that produced the data"
-                + " with --tokenizer",
+            Texts.format(
+                "%s (expected 0 to %s), and more such tokens all over: give the tokenizer that"
+                    + " produced the data with --tokenizer",
+                found, vocabulary - 1),
             null));
     int[] rest = Arrays.copyOf(tokens, tokens.length - lost);
     System.arraycopy(tokens, to, rest, from, tokens.length - to);

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -17,6 +16,7 @@ import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.token.TokenSink;
 import org.estafette.format.data.token.TokenTrace;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Reads, divides and tokenizes the plain text of a run. */
@@ -103,11 +103,9 @@ final class SampledText {
     if (sample != null && (sample.bytes() > limit || corpus.unsampledSize() > 0)) {
       notices.accept(
           Notice.plain(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "read only %,d of %,d bytes, from all parts, limited by data.max-bytes",
-                  bytesUsed,
-                  sample.bytes() + corpus.unsampledSize())));
+                  bytesUsed, sample.bytes() + corpus.unsampledSize())));
     }
   }
 

@@ -18,6 +18,7 @@ import org.estafette.cache.UserCache;
 import org.estafette.format.data.corpus.TextRequest;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
@@ -80,11 +81,9 @@ public final class TokenCache {
       Platform.current().ownerOnly().createFolders(folder);
     } catch (IOException e) {
       throw new IOException(
-          "cannot cache tokenized text in "
-              + folder
-              + ": "
-              + UnreadableDataException.reason(e)
-              + "; set data.cache to another folder",
+          Texts.format(
+              "cannot cache tokenized text in %s: %s; set data.cache to another folder",
+              folder, UnreadableDataException.reason(e)),
           e);
     }
     Runnable release = reserve(ready, about);
@@ -125,12 +124,10 @@ public final class TokenCache {
     } catch (IOException e) {
       notices.accept(
           Notice.note(
-              "the tokens in "
-                  + folder
-                  + " stay until you delete them, because the cache "
-                  + cache.folder()
-                  + " cannot be written: "
-                  + UserCache.reason(e)));
+              Texts.format(
+                  "the tokens in %s stay until you delete them, because the cache %s cannot be"
+                      + " written: %s",
+                  folder, cache.folder(), UserCache.reason(e))));
     }
   }
 

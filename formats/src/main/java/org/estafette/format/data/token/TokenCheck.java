@@ -3,7 +3,6 @@ package org.estafette.format.data.token;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -17,6 +16,7 @@ import org.estafette.format.data.token.Stretches.Stretch;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.FileVersion;
 
 /**
@@ -61,7 +61,7 @@ final class TokenCheck {
     long count =
         jobs.stream().flatMap(job -> job.stretches().stream()).mapToLong(Stretch::length).sum();
     if (count >= SLOW) {
-      notices.accept(Notice.of(Label.CHECKING, String.format(Locale.ROOT, "%,d tokens", count)));
+      notices.accept(Notice.of(Label.CHECKING, Texts.format("%,d tokens", count)));
     }
     Optional<UnreadableDataException> failure =
         jobs.parallelStream()
@@ -117,12 +117,8 @@ final class TokenCheck {
             new UnreadableDataException(
                 file.path().toString(),
                 file.header() + at * file.type().width(),
-                "it has the token "
-                    + file.get(at)
-                    + " at index "
-                    + at
-                    + " "
-                    + expectation(tokenizer),
+                Texts.format(
+                    "it has the token %s at index %s %s", file.get(at), at, expectation(tokenizer)),
                 null));
       }
     }

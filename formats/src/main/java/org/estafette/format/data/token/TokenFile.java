@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenType;
@@ -14,6 +13,7 @@ import org.estafette.format.data.file.TokenFileNames;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.folder.UnsupportedFormats;
 import org.estafette.format.data.token.TokenSelection.Origin;
+import org.estafette.notice.Texts;
 
 /**
  * A mapped file of tokens.
@@ -69,14 +69,10 @@ public record TokenFile(Path path, MemorySegment memory, long header, TokenType 
     if (bytes % type.width() != 0 || count() != count) {
       throw new UnreadableDataException(
           path.toString(),
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "it has %d bytes of tokens (expected %d tokens of %d bytes, according to %s): copy"
                   + " or write it again",
-              bytes,
-              count,
-              type.width(),
-              witness));
+              bytes, count, type.width(), witness));
     }
     return this;
   }

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.tokenizer.DocumentMarks;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.data.file.Records;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the tokens of a record, as a tokenizer of Transformers leaves them, without padding. */
@@ -50,9 +50,7 @@ final class TokenRow {
     long[] all = integers(row, field);
     if (all == null) {
       throw fault(
-          row,
-          String.format(
-              Locale.ROOT, "there are no tokens in \"%s\" (expected a list of integers)", field));
+          row, Texts.format("there are no tokens in \"%s\" (expected a list of integers)", field));
     }
     long[] mask = alongside(row, MASK, all);
     // A single label is the class of the row, and no target for its tokens.
@@ -63,13 +61,9 @@ final class TokenRow {
       if (all[i] < 0 || all[i] >= tokenizer.vocabulary()) {
         throw fault(
             row,
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "\"%s\" has the token %s at index %s %s",
-                field,
-                all[i],
-                i,
-                TokenCheck.expectation(tokenizer)));
+                field, all[i], i, TokenCheck.expectation(tokenizer)));
       }
     }
     if (labels != null) {
@@ -101,16 +95,11 @@ final class TokenRow {
       if (labels[i] != tokens[i] && !(labels[i] == IGNORED && marks.isMark((int) tokens[i]))) {
         throw fault(
             row,
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "\"%s\" has %s at index %s (expected %s, as in \"%s\", because every token counts"
                     + " in the loss): remove that column to train on all tokens, or give the data"
                     + " as chats or as prompt and completion to train on the answers",
-                LABELS,
-                labels[i],
-                i,
-                tokens[i],
-                field));
+                LABELS, labels[i], i, tokens[i], field));
       }
     }
   }
@@ -120,14 +109,10 @@ final class TokenRow {
     if (values != null && values.length != tokens.length) {
       throw fault(
           row,
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "\"%s\" has %s values (expected %s, one for each token in \"%s\"): correct or remove"
                   + " it",
-              name,
-              values.length,
-              tokens.length,
-              field));
+              name, values.length, tokens.length, field));
     }
     return values;
   }
@@ -146,9 +131,7 @@ final class TokenRow {
       } else {
         String seen = value instanceof List ? "a list" : String.valueOf(value);
         throw fault(
-            row,
-            String.format(
-                Locale.ROOT, "\"%s\" has %s at index %s (expected an integer)", name, seen, i));
+            row, Texts.format("\"%s\" has %s at index %s (expected an integer)", name, seen, i));
       }
     }
     return values;

@@ -17,6 +17,7 @@ import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.folder.SplitFiles;
 import org.estafette.format.data.token.TokenSelection.Origin;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /**
  * Reads token files in place as one corpus.
@@ -47,11 +48,10 @@ final class TokenShards {
     if (paths.size() > MAX_FILES) {
       throw new UnreadableDataException(
           given.getFirst().toString(),
-          "it has "
-              + paths.size()
-              + " token files (expected at most "
-              + MAX_FILES
-              + ", because all are mapped at once): join them into larger files");
+          Texts.format(
+              "it has %s token files (expected at most %s, because all are mapped at once): join"
+                  + " them into larger files",
+              paths.size(), MAX_FILES));
     }
     List<TokenFile> files = new ArrayList<>();
     List<Origin> origins = new ArrayList<>();

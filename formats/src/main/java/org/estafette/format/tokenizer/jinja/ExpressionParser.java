@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.format.tokenizer.jinja.Lexer.Kind;
 import org.estafette.format.tokenizer.jinja.Lexer.Token;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** A recursive-descent parser with one method per precedence level, lowest first. */
@@ -268,11 +269,9 @@ record ExpressionParser(TokenReader tokens) {
       return f.call(arguments.evaluatePositional(scope), arguments.evaluateNamed(scope));
     }
     throw new IllegalArgumentException(
-        "line "
-            + line
-            + " of the template: "
-            + (function instanceof Undefined u ? u.name() : Values.text(function))
-            + " cannot be called");
+        Texts.format(
+            "line %s of the template: %s cannot be called",
+            line, function instanceof Undefined u ? u.name() : Values.text(function)));
   }
 
   /** An index or a slice. */

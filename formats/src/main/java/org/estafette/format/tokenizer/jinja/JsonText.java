@@ -1,8 +1,8 @@
 package org.estafette.format.tokenizer.jinja;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Writes values as Python's {@code json.dumps} does, which is transformers' {@code tojson}. */
@@ -75,7 +75,7 @@ final class JsonText {
       if (known >= 0) {
         out.append('\\').append("\"\\nrtbf".charAt(known));
       } else if (c < ' ' || (ascii && c > '~')) {
-        out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
+        out.append(Texts.format("\\u%04x", (int) c));
       } else {
         out.append(c);
       }

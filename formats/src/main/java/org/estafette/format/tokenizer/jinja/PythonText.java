@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Writes values as Python's {@code repr} does. */
@@ -46,7 +47,7 @@ final class PythonText {
     int exponent = shortest.precision() - shortest.scale() - 1;
     if (exponent < -4 || exponent >= 16) {
       return shortest.movePointLeft(exponent).stripTrailingZeros().toPlainString()
-          + String.format(Locale.ROOT, "e%+03d", exponent);
+          + Texts.format("e%+03d", exponent);
     }
     return shortest.toPlainString() + (shortest.scale() > 0 ? "" : ".0");
   }

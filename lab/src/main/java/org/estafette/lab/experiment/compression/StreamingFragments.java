@@ -6,6 +6,7 @@ import java.util.Objects;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Require;
 
 /**
  * The global fragments of Streaming DiLoCo (arXiv 2501.18512) with an outer optimizer each. Every
@@ -32,22 +33,15 @@ public final class StreamingFragments {
   public StreamingFragments(
       List<FlatVector> global, OuterRule rule, int syncEvery, int delay, double alpha) {
     int fragments = global.size();
-    if (fragments == 0 || syncEvery % fragments != 0 || syncEvery <= 0) {
-      throw new IllegalArgumentException(
-          "syncEvery="
-              + syncEvery
-              + " (expected a positive multiple of the "
-              + fragments
-              + " fragments)");
-    }
+    Require.argument(
+        fragments != 0 && syncEvery % fragments == 0 && syncEvery > 0,
+        "syncEvery=%s (expected a positive multiple of the %s fragments)",
+        syncEvery,
+        fragments);
     this.spacing = syncEvery / fragments;
-    if (delay < 0 || delay >= spacing) {
-      throw new IllegalArgumentException(
-          "delay=" + delay + " (expected 0 <= delay < " + spacing + ")");
-    }
-    if (!(alpha >= 0 && alpha <= 1)) {
-      throw new IllegalArgumentException("alpha=" + alpha + " (expected 0 <= alpha <= 1)");
-    }
+    Require.argument(
+        delay >= 0 && delay < spacing, "delay=%s (expected 0 <= delay < %s)", delay, spacing);
+    Require.argument(alpha >= 0 && alpha <= 1, "alpha=%s (expected 0 <= alpha <= 1)", alpha);
     this.global = List.copyOf(global);
     this.delay = delay;
     this.alpha = alpha;

@@ -5,7 +5,7 @@ import static org.estafette.lab.experiment.model.ActivationPatterns.dot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
+import org.estafette.notice.Require;
 import org.hipparchus.linear.Array2DRowRealMatrix;
 import org.hipparchus.linear.ArrayRealVector;
 import org.hipparchus.linear.CholeskyDecomposition;
@@ -118,15 +118,12 @@ public final class ConvexRelu {
    * @param reach by how much the attacker can move each column; 0 for a constant one
    */
   static Solution solveUnderAttack(double[][] x, double[] y, double beta, double[] reach) {
-    if (x.length != y.length || !(beta > 0)) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "rows=%d, labels=%d, beta=%s (expected a label for each row, and beta > 0)",
-              x.length,
-              y.length,
-              beta));
-    }
+    Require.argument(
+        x.length == y.length && beta > 0,
+        "rows=%d, labels=%d, beta=%s (expected a label for each row, and beta > 0)",
+        x.length,
+        y.length,
+        beta);
     return new ConvexRelu(x, y, beta, reach).iterate();
   }
 

@@ -22,6 +22,7 @@ import org.estafette.device.Devices;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Texts;
 
 /**
  * A perceptron with two hidden layers of 128 units and its core of 3, trained in turn, against each
@@ -46,12 +47,11 @@ final class CoreClaims implements ModelClaims {
     return List.of(
         new Claim(
             "trained in turn, the core is at most 1 point behind a core trained alone",
-            "accuracy "
-                + runs.text(Result::core)
-                + ", alone "
-                + runs.text(Result::coreAlone)
-                + ", cut from a model trained without it "
-                + runs.text(Result::coreOfFullAlone),
+            Texts.format(
+                "accuracy %s, alone %s, cut from a model trained without it %s",
+                runs.text(Result::core),
+                runs.text(Result::coreAlone),
+                runs.text(Result::coreOfFullAlone)),
             runs.mean(Result::core) >= runs.mean(Result::coreAlone) - POINT),
         new Claim(
             "the full model is within 1 point of one trained alone",

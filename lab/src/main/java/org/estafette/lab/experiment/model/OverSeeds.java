@@ -2,11 +2,11 @@ package org.estafette.lab.experiment.model;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.LongFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
 import org.estafette.lab.experiment.Experiment.Effort;
+import org.estafette.notice.Texts;
 
 /** The results of one measurement that was repeated with several seeds. */
 record OverSeeds<T>(List<T> results) {
@@ -26,7 +26,6 @@ record OverSeeds<T>(List<T> results) {
     double[] values = results.stream().mapToDouble(figure).toArray();
     double mean = mean(figure);
     double squares = Arrays.stream(values).map(v -> (v - mean) * (v - mean)).sum();
-    return String.format(
-        Locale.ROOT, "%.3f ± %.3f", mean, Math.sqrt(squares / (values.length - 1)));
+    return Texts.format("%.3f ± %.3f", mean, Math.sqrt(squares / (values.length - 1)));
   }
 }

@@ -11,6 +11,7 @@ import org.estafette.history.VectorDigest;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.history.WorkerIncarnation;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the history of a run without a server against the guarantees. */
@@ -93,10 +94,9 @@ public final class PeerChecker {
           findings.report(
               Guarantee.APPLIED_AT_MOST_ONCE,
               t.at(),
-              t.who()
-                  + " uses a message from "
-                  + t.from()
-                  + " that is unknown or was already used");
+              Texts.format(
+                  "%s uses a message from %s that is unknown or was already used",
+                  t.who(), t.from()));
           return;
         }
         PeerHistoryEvent.Sent s = sendings.sending(e.messageId());

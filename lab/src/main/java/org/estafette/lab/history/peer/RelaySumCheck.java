@@ -11,6 +11,7 @@ import org.estafette.history.MessageId;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,12 +159,9 @@ final class RelaySumCheck implements PeerHistoryCheck {
           Guarantee.ALL_COUNTED,
           f.at(),
           () ->
-              f.who()
-                  + "'s average includes "
-                  + names
-                  + " (expected all "
-                  + graph.around().workers()
-                  + ")");
+              Texts.format(
+                  "%s's average includes %s (expected all %s)",
+                  f.who(), names, graph.around().workers()));
       scale = Math.max(scale, Math.max(halfSteps.scale(names), PeerHistoryCheck.largest(before)));
       FlatVector x = average(names, f, w, before);
       for (long c = part; c < x.length(); c += parts) {

@@ -11,6 +11,7 @@ import org.estafette.history.MessageId;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,14 +108,9 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
             Guarantee.COUNTED_ONCE,
             f.at(),
             () ->
-                f.messageId()
-                    + " has a count of "
-                    + f.tag().mass()
-                    + " (expected "
-                    + names.size()
-                    + ", none of which was passed on before: "
-                    + names
-                    + ")");
+                Texts.format(
+                    "%s has a count of %s (expected %s, none of which was passed on before: %s)",
+                    f.messageId(), f.tag().mass(), names.size(), names));
     if (!counted) {
       return;
     }
@@ -145,14 +141,10 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
             Guarantee.COUNTED_ONCE,
             f.at(),
             () ->
-                f.who()
-                    + "'s step has a count of "
-                    + f.mass()
-                    + " (expected "
-                    + names.size()
-                    + ", none of which was applied before: "
-                    + names
-                    + ")");
+                Texts.format(
+                    "%s's step has a count of %s (expected %s, none of which was applied before:"
+                        + " %s)",
+                    f.who(), f.mass(), names.size(), names));
     if (!counted) {
       return;
     }

@@ -5,6 +5,7 @@ import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 
 /** A worker's mass (x, w) in push-sum. Subclasses decide how shares of it travel. */
 abstract class AbstractPushSum implements PeerMethod {
@@ -32,10 +33,7 @@ abstract class AbstractPushSum implements PeerMethod {
   /** P_ji for a target j. */
   final double share(PeerId to) {
     int at = around.to().indexOf(to);
-    if (at < 0) {
-      throw new IllegalArgumentException(
-          around.self() + " sends to " + around.to() + ", not to " + to);
-    }
+    Require.argument(at >= 0, "%s sends to %s, not to %s", around.self(), around.to(), to);
     return around.toWeights().get(at);
   }
 

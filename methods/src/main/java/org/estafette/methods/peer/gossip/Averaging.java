@@ -1,11 +1,11 @@
 package org.estafette.methods.peer.gossip;
 
-import java.util.Locale;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,13 +58,9 @@ final class Averaging implements AutoCloseable {
     if (at < 0 || part < 0 || part >= parts) {
       values.close();
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "message from %s, part=%d (expected one of %s, part below %d)",
-              from,
-              part,
-              around().from(),
-              parts));
+              from, part, around().from(), parts));
     }
     Lease old = held[part][at];
     held[part][at] = values;

@@ -18,6 +18,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 
 /**
  * Consensus control (Kong et al., 2021): after the local steps the exchange is repeated until the
@@ -61,12 +62,8 @@ public final class ConsensusControl extends AveragingMethod {
    */
   public ConsensusControl(long length, Precision precision, double fraction, int maxExchanges) {
     super(1, Averaging.Missing.RESCALE, length, precision);
-    if (!(fraction > 0)) {
-      throw new IllegalArgumentException("fraction=" + fraction + " (expected > 0)");
-    }
-    if (maxExchanges < 1) {
-      throw new IllegalArgumentException("maximum exchanges=" + maxExchanges + " (expected >= 1)");
-    }
+    Require.argument(fraction > 0, "fraction=%s (expected > 0)", fraction);
+    Require.argument(maxExchanges >= 1, "maximum exchanges=%s (expected >= 1)", maxExchanges);
     this.fraction = fraction;
     this.maxExchanges = maxExchanges;
   }

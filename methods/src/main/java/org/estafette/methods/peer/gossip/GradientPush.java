@@ -13,6 +13,7 @@ import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.advice.GraphRequirements;
@@ -36,9 +37,7 @@ public final class GradientPush extends AveragingMethod {
    */
   public GradientPush(long length, Precision precision, int averagings) {
     super(1, Averaging.Missing.OWN, length, precision);
-    if (averagings < 1) {
-      throw new IllegalArgumentException("averagings=" + averagings + " (expected >= 1)");
-    }
+    Require.argument(averagings >= 1, "averagings=%s (expected >= 1)", averagings);
     this.averagings = averagings;
   }
 

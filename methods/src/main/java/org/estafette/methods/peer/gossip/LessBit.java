@@ -2,7 +2,6 @@ package org.estafette.methods.peer.gossip;
 
 import com.google.auto.service.AutoService;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
@@ -18,6 +17,8 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * LessBit (Kovalev et al., arXiv 2011.01697), the gradient variant: instead of averaging,
@@ -73,10 +74,8 @@ public final class LessBit implements PeerMethod {
    *     shifts; otherwise they learn them from the first m exchanges
    */
   public LessBit(long length, Precision precision, int parts, double theta, boolean equal) {
-    if (parts < 1 || !(theta > 0)) {
-      throw new IllegalArgumentException(
-          "parts=" + parts + ", theta=" + theta + " (expected >= 1, > 0)");
-    }
+    Require.argument(
+        parts >= 1 && theta > 0, "parts=%s, theta=%s (expected >= 1, > 0)", parts, theta);
     this.parts = parts;
     this.theta = theta;
     this.warmup = equal ? 0 : parts;
@@ -161,13 +160,9 @@ public final class LessBit implements PeerMethod {
     if (!around.from().contains(from) || !(mass >= 1 && mass < 1 + 2.0 * parts)) {
       values.close();
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "message from %s, mass=%s (expected one of %s, 1 <= mass < %d)",
-              from,
-              mass,
-              around.from(),
-              1 + 2 * parts));
+              from, mass, around.from(), 1 + 2 * parts));
     }
     Lease old = received.put(from, values);
     if (old != null) {

@@ -18,6 +18,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Require;
 
 /**
  * PowerGossip (Vogels, Karimireddy and Jaggi, 2020): each edge tracks the difference between its
@@ -59,10 +60,8 @@ public final class PowerGossip implements PeerMethod {
    */
   public PowerGossip(
       Layout layout, Precision precision, int rank, int iterations, EdgeBasis basis) {
-    if (rank < 1 || iterations < 1) {
-      throw new IllegalArgumentException(
-          "rank=" + rank + ", iterations=" + iterations + " (expected >= 1)");
-    }
+    Require.argument(
+        rank >= 1 && iterations >= 1, "rank=%s, iterations=%s (expected >= 1)", rank, iterations);
     this.iterations = iterations;
     this.basis = basis;
     this.matrices = MatrixSlice.of(layout, rank);

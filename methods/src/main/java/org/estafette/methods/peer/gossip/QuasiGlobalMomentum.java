@@ -18,6 +18,7 @@ import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 
 /**
  * Quasi-global momentum (Lin et al., 2021): the local steps use a momentum m that follows not the
@@ -43,9 +44,7 @@ public final class QuasiGlobalMomentum extends AveragingMethod {
    */
   public QuasiGlobalMomentum(long length, Precision precision, double mu) {
     super(1, Averaging.Missing.RESCALE, length, precision);
-    if (!(mu >= 0 && mu < 1)) {
-      throw new IllegalArgumentException("mu=" + mu + " (expected in [0, 1))");
-    }
+    Require.argument(mu >= 0 && mu < 1, "mu=%s (expected in [0, 1))", mu);
     this.mu = mu;
     this.momentum = precision.zeros(length);
     this.moved = precision.zeros(length);

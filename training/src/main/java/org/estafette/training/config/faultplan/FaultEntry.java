@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.reference.UnknownKeyCheck;
 import org.estafette.training.config.setting.ConfigException;
 
@@ -33,15 +34,12 @@ final class FaultEntry {
     for (String key : section.keySet()) {
       if (!known.contains(key)) {
         problems.add(
-            "unknown key "
-                + path
-                + "."
-                + key
-                + " ("
-                + section.get(key).origin().description()
-                + "); did you mean "
-                + UnknownKeyCheck.nearest(key, new TreeSet<>(known))
-                + "?");
+            Texts.format(
+                "unknown key %s.%s (%s); did you mean %s?",
+                path,
+                key,
+                section.get(key).origin().description(),
+                UnknownKeyCheck.nearest(key, new TreeSet<>(known))));
       }
     }
     if (!problems.isEmpty()) {

@@ -17,6 +17,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
 import org.estafette.fault.PartKind;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
@@ -160,11 +161,9 @@ public final class FaultFormat {
     if (PeerId.named(s.name("who")).isEmpty() || who.isServer()) {
       throw s.invalid(
           "who",
-          "a worker, because "
-              + (who.isServer() ? "the server" : "a node")
-              + " has no "
-              + part.name()
-              + "s");
+          Texts.format(
+              "a worker, because %s has no %ss",
+              who.isServer() ? "the server" : "a node", part.name()));
     }
     return new Fault.OfPart(part, (int) s.integer(part.name(), 0, LAST_PART), fault);
   }

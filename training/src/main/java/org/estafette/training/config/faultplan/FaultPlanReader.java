@@ -11,6 +11,7 @@ import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
 import org.estafette.fault.RandomFaultMix;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 
@@ -84,11 +85,9 @@ public final class FaultPlanReader {
     for (String top : config.root().keySet()) {
       if (!top.equals("faults")) {
         throw new ConfigException(
-            "unknown key "
-                + top
-                + " ("
-                + config.root().get(top).origin().description()
-                + "); a fault plan is a section 'faults { … }'");
+            Texts.format(
+                "unknown key %s (%s); a fault plan is a section 'faults { … }'",
+                top, config.root().get(top).origin().description()));
       }
     }
     if (!(config.root().get("faults") instanceof ConfigObject root)) {

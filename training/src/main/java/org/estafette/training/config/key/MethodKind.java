@@ -43,6 +43,7 @@ import org.estafette.algorithm.schedule.LearningRateProvider;
 import org.estafette.algorithm.train.DataTransformProvider;
 import org.estafette.algorithm.train.GradientSource;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
+import org.estafette.notice.Texts;
 import org.estafette.topology.NameSuggestion;
 import org.estafette.topology.Topologies;
 import org.estafette.training.config.setting.ConfigException;
@@ -254,13 +255,10 @@ public final class MethodKind<P extends MethodProvider> {
             && written.equals(method.getClass().getName())
             && !typed.test(kind.key)) {
           throw new ConfigException(
-              "the run has "
-                  + kind.key
-                  + " = "
-                  + written
-                  + " (expected "
-                  + method.methodInfo().name()
-                  + ": an invited node takes a built-in method only by its name)");
+              Texts.format(
+                  "the run has %s = %s (expected %s: an invited node takes a built-in method only"
+                      + " by its name)",
+                  kind.key, written, method.methodInfo().name()));
         }
       }
     }
@@ -336,11 +334,9 @@ public final class MethodKind<P extends MethodProvider> {
       if (!knows(name)) {
         throw v.invalid(
             key,
-            "one of "
-                + String.join(", ", methods.names())
-                + ", or a class; did you mean "
-                + NameSuggestion.nearest(name, methods.names())
-                + "?");
+            Texts.format(
+                "one of %s, or a class; did you mean %s?",
+                String.join(", ", methods.names()), NameSuggestion.nearest(name, methods.names())));
       }
       // A user's class. It is instantiated only by commands that need it, and checked then.
       return new MethodChoice(name, OptionValues.none(), own);

@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -12,6 +11,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Scope;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.setting.Settings;
@@ -94,12 +94,8 @@ public final class Reference {
           .ifPresent(chosen -> {
             for (Option<?> option : chosen.methodInfo().options()) {
               own.append(
-                  String.format(
-                      Locale.ROOT,
-                      "estafette.%s.%s = %s\n",
-                      kind.section(),
-                      option.name(),
-                      option.literal()));
+                  Texts.format(
+                      "estafette.%s.%s = %s\n", kind.section(), option.name(), option.literal()));
             }
           });
     }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Texts;
 import org.estafette.topology.NameSuggestion;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -84,13 +85,9 @@ public final class UnknownKeyCheck {
           check(path + ".", inner, reference, known, advice, problems);
         } else {
           problems.add(
-              "estafette."
-                  + path
-                  + " = "
-                  + value.render()
-                  + " ("
-                  + value.origin().description()
-                  + "): this key is a section, not a value");
+              Texts.format(
+                  "estafette.%s = %s (%s): this key is a section, not a value",
+                  path, value.render(), value.origin().description()));
         }
       }
     }
@@ -127,10 +124,8 @@ public final class UnknownKeyCheck {
       return (ConfigObject) value;
     }
     throw new ConfigException(
-        "estafette = "
-            + value.render()
-            + " ("
-            + value.origin().description()
-            + "): this key is a section, not a value");
+        Texts.format(
+            "estafette = %s (%s): this key is a section, not a value",
+            value.render(), value.origin().description()));
   }
 }

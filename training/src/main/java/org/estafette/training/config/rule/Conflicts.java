@@ -1,7 +1,7 @@
 package org.estafette.training.config.rule;
 
 import java.util.List;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
@@ -37,8 +37,7 @@ public final class Conflicts {
             .findFirst()
             .ifPresent(key -> {
               throw new ConfigException(
-                  String.format(
-                      Locale.ROOT,
+                  Texts.format(
                       "%s is set, but the recipe adaptive has %s = %s, which has no such option"
                           + " (expected %s = %s as well, or another recipe)",
                       key,

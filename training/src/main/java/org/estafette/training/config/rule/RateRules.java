@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.SectionReader;
 import org.estafette.training.config.section.LossSection;
@@ -94,12 +95,9 @@ final class RateRules {
               RATE,
               applies,
               run -> twoDigits(Math.min(limit, scale / run.model().width())),
-              subject
-                  + " "
-                  + scale
-                  + " / width, at most "
-                  + DecimalText.of(limit)
-                  + ", and this model's width is %s")
+              Texts.format(
+                  "%s %s / width, at most %s, and this model's width is %%s",
+                  subject, scale, DecimalText.of(limit)))
           .naming(run -> run.model().width());
     }
   }

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Texts;
 
 /** Parses HOCON files, in whatever encoding and with whatever line ends an editor saved them. */
 public final class HoconFile {
@@ -97,11 +98,10 @@ public final class HoconFile {
 
   private static ConfigException notPlain(String what, String found) {
     return new ConfigException(
-        what
-            + " has "
-            + found
-            + " (expected plain values); no release of Estafette sends that, so do not join this"
-            + " run");
+        Texts.format(
+            "%s has %s (expected plain values); no release of Estafette sends that, so do not join"
+                + " this run",
+            what, found));
   }
 
   /** The library follows each kind of include itself unless the includer has its interface. */

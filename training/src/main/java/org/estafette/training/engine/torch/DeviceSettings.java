@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.device.DeviceMemoryException;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.machine.DeviceProof;
 import org.estafette.training.process.ProcessFailure;
@@ -49,11 +50,10 @@ record DeviceSettings(Optional<TorchDevices.Proved> proved, List<String> faults,
     }
     List<String> faults = new ArrayList<>(without.faults);
     faults.addFirst(
-        subject(device)
-            + "runs without "
-            + device.optionsInWords()
-            + ", with which it failed the accuracy check (`estafette doctor --self-test`"
-            + " tries again)");
+        Texts.format(
+            "%sruns without %s, with which it failed the accuracy check (`estafette doctor"
+                + " --self-test` tries again)",
+            subject(device), device.optionsInWords()));
     return new DeviceSettings(without.proved, faults, without.lost);
   }
 

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.estafette.device.ComputePrecision;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Gpu;
 import org.estafette.training.config.PlainCause;
 import org.estafette.training.config.section.Processors;
@@ -225,12 +226,11 @@ public final class TorchSearch implements AutoCloseable {
               : seen.stream().filter(each -> each.isNamed(entry)).toList();
       if (meant.isEmpty()) {
         objections.add(
-            "device="
-                + entry
-                + ", but the PyTorch of "
-                + python.path()
-                + " has only "
-                + seen.stream().map(TorchDevice::name).collect(Collectors.joining(", ")));
+            Texts.format(
+                "device=%s, but the PyTorch of %s has only %s",
+                entry,
+                python.path(),
+                seen.stream().map(TorchDevice::name).collect(Collectors.joining(", "))));
         return List.of();
       }
       named.addAll(meant);

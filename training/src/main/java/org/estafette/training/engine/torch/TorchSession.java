@@ -23,6 +23,7 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 import org.estafette.training.engine.Engine;
 import org.estafette.training.process.ProcessFailure;
@@ -226,11 +227,10 @@ final class TorchSession implements AutoCloseable {
                   ? "a shorter --context,"
                   : "a shorter --context, a smaller model.base,";
       throw new DeviceMemoryException(
-          device.describe()
-              + " is out of memory despite all savings (expected "
-              + remedy
-              + " or a device with more memory): "
-              + cause.getMessage());
+          Texts.format(
+              "%s is out of memory despite all savings (expected %s or a device with more memory):"
+                  + " %s",
+              device.describe(), remedy, cause.getMessage()));
     }
     notices.accept(
         Notice.caution(
@@ -287,12 +287,10 @@ final class TorchSession implements AutoCloseable {
     } else {
       notices.accept(
           Notice.caution(
-              "this model's results are not finite with "
-                  + device.optionsInWords()
-                  + ", so "
-                  + device.inWords()
-                  + " drops that setting and repeats the work, which may take more time and"
-                  + " memory"));
+              Texts.format(
+                  "this model's results are not finite with %s, so %s drops that setting and"
+                      + " repeats the work, which may take more time and memory",
+                  device.optionsInWords(), device.inWords())));
       device = device.withoutOptions();
     }
     // The other replicas need a model, even if this request is cancelled.

@@ -28,6 +28,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Pages;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 import org.estafette.training.monitor.RoundLoss;
 import org.jspecify.annotations.Nullable;
 
@@ -373,10 +374,8 @@ final class TorchTrainer implements LocalTrainer {
 
   @Override
   public void restore(TrainerState state) {
-    if (state.moments().size() != 2) {
-      throw new IllegalArgumentException(
-          "state with " + state.moments().size() + " moments (expected 2)");
-    }
+    Require.argument(
+        state.moments().size() == 2, "state with %s moments (expected 2)", state.moments().size());
     Float32Vector moment = Float32Vector.allocate(dimension);
     for (int i = 0; i < 2; i++) {
       moment.copyFrom(state.moments().get(i));

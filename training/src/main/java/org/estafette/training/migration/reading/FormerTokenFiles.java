@@ -26,6 +26,7 @@ import org.estafette.format.data.folder.SplitFiles;
 import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.token.TokenFolder;
 import org.estafette.format.data.token.TokenSplits;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,11 +138,9 @@ final class FormerTokenFiles {
       if (tokens.width() != width) {
         throw new UnreadableDataException(
             tokens.file().toString(),
-            "it has "
-                + tokens.width()
-                + " bytes per token (expected "
-                + width
-                + ", as in the other files)");
+            Texts.format(
+                "it has %s bytes per token (expected %s, as in the other files)",
+                tokens.width(), width));
       }
     }
     List<MemorySegment> train = memory(training);
@@ -187,11 +186,9 @@ final class FormerTokenFiles {
       throw new UnreadableDataException(
           file.toString(),
           all.byteSize(),
-          "unexpected end of file (expected "
-              + count
-              + " tokens of "
-              + width
-              + " bytes, according to its header)",
+          Texts.format(
+              "unexpected end of file (expected %s tokens of %s bytes, according to its header)",
+              count, width),
           null);
     }
     return new Tokens(file, all.asSlice(HEADER), width);

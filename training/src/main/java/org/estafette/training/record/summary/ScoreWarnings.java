@@ -2,9 +2,9 @@ package org.estafette.training.record.summary;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import org.estafette.notice.Texts;
 
 /** Says which answers a score has not judged as the model meant them, and what to do about it. */
 public final class ScoreWarnings {
@@ -62,8 +62,7 @@ public final class ScoreWarnings {
         "They count as wrong in an accuracy, and make a mean reward -inf.");
     if (!scores.isEmpty() && scores.getLast().score().leftOut() > 0) {
       sentences.add(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "Held-out answers that do not suit the score, and are left out: %,d.",
               scores.getLast().score().leftOut()));
     }
@@ -75,8 +74,7 @@ public final class ScoreWarnings {
       sentences.add(
           scores.stream()
               .map(each ->
-                  String.format(
-                      Locale.ROOT,
+                  Texts.format(
                       "%,d of %,d%s",
                       count.applyAsInt(each.score()),
                       each.score().answers() + each.score().unmarked(),

@@ -1,9 +1,9 @@
 package org.estafette.training.record.summary;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,8 +60,6 @@ public record TaskScore(
   }
 
   private static String shown(double figure, boolean percent) {
-    return percent
-        ? String.format(Locale.ROOT, "%.1f %%", 100 * figure)
-        : String.format(Locale.ROOT, "%.3f", figure);
+    return percent ? Texts.format("%.1f %%", 100 * figure) : Texts.format("%.3f", figure);
   }
 }

@@ -1,11 +1,11 @@
 package org.estafette.training.record.summary;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.format.data.file.Phrases;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,10 +120,9 @@ public record Trend(
       return Stream.of(chance.score() ? null : first, best == null ? null : best.score())
           .filter(earlier -> earlier != null && latest != null && latest.high() < earlier.low())
           .map(earlier ->
-              "held-out score has fallen from "
-                  + TaskScores.shown(earlier, latest)
-                  + " to "
-                  + TaskScores.shown(latest, earlier))
+              Texts.format(
+                  "held-out score has fallen from %s to %s",
+                  TaskScores.shown(earlier, latest), TaskScores.shown(latest, earlier)))
           .findFirst();
     }
     if (best != null && above(after, best.loss(), 2, 0.5)) {
@@ -135,7 +134,7 @@ public record Trend(
   }
 
   private static String rise(double from, double to) {
-    return String.format(Locale.ROOT, "validation loss has risen from %.3f to %.3f", from, to);
+    return Texts.format("validation loss has risen from %.3f to %.3f", from, to);
   }
 
   /** Whether the latest model has measured worse than the first, if only by a little. */
@@ -184,8 +183,7 @@ public record Trend(
       boolean overfitted = start == Start.PRETRAINED && cause.isEmpty() && !diverged;
       return (belowStart() ? FindingKind.WORSE_THAN_START : FindingKind.WORSE_THAN_BEST)
           .of(
-              String.format(
-                  Locale.ROOT,
+              Texts.format(
                   "The model has %s%s: its validation loss was %.3f after %,d tokens and then rose"
                       + " to %.3f%s. Use the best checkpoint instead of the last.%s",
                   overfitted ? "overfitted" : diverged ? "diverged" : "become worse",
@@ -194,8 +192,7 @@ public record Trend(
                   best.tokens(),
                   loss,
                   belowStart()
-                      ? String.format(
-                          Locale.ROOT, ", which is worse than the %.3f at the start", before)
+                      ? Texts.format(", which is worse than the %.3f at the start", before)
                       : "",
                   !cause.isEmpty()
                       ? ""
@@ -208,11 +205,9 @@ public record Trend(
       return Double.isFinite(loss)
           ? null
           : FindingKind.DIVERGED.of(
-              "The model has diverged"
-                  + cause
-                  + ": its validation loss is "
-                  + loss
-                  + ". Lower the learning rate.");
+              Texts.format(
+                  "The model has diverged%s: its validation loss is %s. Lower the learning rate.",
+                  cause, loss));
     }
     if (above(loss, before) || (!complete && belowStart())) {
       return FindingKind.WORSE_THAN_START.of(
@@ -240,13 +235,10 @@ public record Trend(
     }
     return complete && chance.loss()
         ? FindingKind.WITHIN_CHANCE.of(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "The fall of the validation loss from %.3f to %.3f is within chance on %s. Hold out"
                     + " more data, or train for longer.",
-                before,
-                loss,
-                measuredOn))
+                before, loss, measuredOn))
         : null;
   }
 
@@ -258,14 +250,13 @@ public record Trend(
               ? FindingKind.WORSE_THAN_START
               : FindingKind.WORSE_THAN_BEST)
           .of(
-              "The model has become worse"
-                  + cause
-                  + ": its held-out score was "
-                  + TaskScores.shown(best.score(), last)
-                  + " and then fell to "
-                  + TaskScores.shown(last, best.score())
-                  + ". Use the best checkpoint instead of the last. Next time, lower --lr or raise"
-                  + " --batch.");
+              Texts.format(
+                  "The model has become worse%s: its held-out score was %s and then fell to %s. Use"
+                      + " the best checkpoint instead of the last. Next time, lower --lr or raise"
+                      + " --batch.",
+                  cause,
+                  TaskScores.shown(best.score(), last),
+                  TaskScores.shown(last, best.score())));
     }
     if (first == null || last == null || !(complete || scoreFell())) {
       return null;
@@ -274,13 +265,10 @@ public record Trend(
         " from " + TaskScores.shown(first, last) + " to " + TaskScores.shown(last, first);
     if (scoreFell() && !chance.score()) {
       return FindingKind.WORSE_THAN_START.of(
-          "The model is worse than at the start"
-              + cause
-              + ": its held-out score has fallen"
-              + change
-              + "."
-              + insteadOfLast()
-              + " Lower --lr or raise --batch.");
+          Texts.format(
+              "The model is worse than at the start%s: its held-out score has fallen%s.%s Lower"
+                  + " --lr or raise --batch.",
+              cause, change, insteadOfLast()));
     }
     if (after == null && last.value() <= first.value() && !(last.share() && last.value() == 1)) {
       return FindingKind.NO_GAIN.of(
@@ -295,12 +283,10 @@ public record Trend(
     }
     return chance.score() && last.value() != first.value()
         ? FindingKind.WITHIN_CHANCE.of(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "The change of the score%s is within chance on %s. Hold out more, up to"
                     + " evaluation.questions, or train for longer.",
-                change,
-                Phrases.count(last.answers(), "held-out answer")))
+                change, Phrases.count(last.answers(), "held-out answer")))
         : null;
   }
 

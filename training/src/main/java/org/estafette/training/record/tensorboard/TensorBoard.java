@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.record.Metric;
 import org.estafette.training.record.RewardText;
@@ -68,7 +68,7 @@ public final class TensorBoard implements AutoCloseable {
     Files.createDirectories(directory);
     double now = clock.getAsDouble();
     // TensorBoard orders the files by name.
-    String name = String.format(Locale.ROOT, "events.out.tfevents.%010d.estafette", (long) now);
+    String name = Texts.format("events.out.tfevents.%010d.estafette", (long) now);
     Path path = directory.resolve(name);
     for (int i = 2; Files.exists(path); i++) {
       path = directory.resolve(name + "." + i);

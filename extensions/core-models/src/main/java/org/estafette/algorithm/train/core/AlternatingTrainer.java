@@ -18,6 +18,7 @@ import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 
 /**
  * Takes a step of the core and a step of the full model in turn (Mohtashami et al., arXiv
@@ -204,10 +205,9 @@ public final class AlternatingTrainer implements LocalTrainer {
     List<FlatVector> moments = state.moments();
     List<Double> numbers = state.numbers();
     int end = numbers.size() < OWN_NUMBERS ? -1 : OWN_NUMBERS + numbers.get(2).intValue();
-    if (end < OWN_NUMBERS || end > numbers.size()) {
-      throw new IllegalArgumentException(
-          "state of a single optimizer (expected those of the full model and of its core model)");
-    }
+    Require.argument(
+        end >= OWN_NUMBERS && end <= numbers.size(),
+        "state of a single optimizer (expected those of the full model and of its core model)");
     int half = moments.size() / 2;
     ofFull.restore(
         new TrainerState(

@@ -12,6 +12,7 @@ import org.estafette.algorithm.model.Mlp;
 import org.estafette.algorithm.model.MlpConfig;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.llama.LlamaConfig;
+import org.estafette.notice.Require;
 
 /** Cuts the cores out of the built-in models, and out of those that implement {@link HasCore}. */
 public final class Cores {
@@ -73,10 +74,9 @@ public final class Cores {
   }
 
   private static MlpConfig of(MlpConfig full, CoreSize size) {
-    if (size.layers() > 0) {
-      throw new IllegalArgumentException(
-          "core.layers with a perceptron, which cannot skip a layer (expected core.width alone)");
-    }
+    Require.argument(
+        size.layers() <= 0,
+        "core.layers with a perceptron, which cannot skip a layer (expected core.width alone)");
     List<Integer> kept = new ArrayList<>(full.widths());
     kept.subList(1, kept.size() - 1).replaceAll(size::unitsOf);
     return new MlpConfig(kept, full.activation(), full.initialization());

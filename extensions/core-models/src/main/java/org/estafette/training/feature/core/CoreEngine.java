@@ -2,7 +2,6 @@ package org.estafette.training.feature.core;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.algorithm.codec.PushEncoder;
@@ -28,6 +27,7 @@ import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Pages;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.engine.JavaEngine;
@@ -255,8 +255,7 @@ public final class CoreEngine extends JavaEngine {
           case FULL -> "workers train the full model";
           case CORE -> "workers train only the core model";
         };
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%,d parameters (%.0f %%); %s%s",
         base.layout().parameters(),
         100 * share(),

@@ -14,6 +14,7 @@ import org.estafette.algorithm.path.PathPlan;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Pages;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 
 /**
  * Modules in this process. A module takes memory from its first {@link #write} on, so this may hold
@@ -143,10 +144,11 @@ public final class LocalModules implements ModuleStore {
     @Override
     public void read(int module, String vector, FlatVector into) {
       synchronized (LocalModules.this) {
-        if (!names.contains(vector) || !snapshots.contains(this)) {
-          throw new IllegalStateException(
-              "vector " + vector + " (expected one of " + names + ", in an open snapshot)");
-        }
+        Require.state(
+            names.contains(vector) && snapshots.contains(this),
+            "vector %s (expected one of %s, in an open snapshot)",
+            vector,
+            names);
         List<FlatVector> copy = copies.get(module);
         into.copyFrom(copy == null ? held(module).vector(vector) : copy.get(names.indexOf(vector)));
       }

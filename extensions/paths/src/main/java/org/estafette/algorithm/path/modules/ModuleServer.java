@@ -9,6 +9,8 @@ import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Pages;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * Holds some modules for the coordinator's {@link RemoteModules}, which tells it their sizes and
@@ -81,13 +83,8 @@ public final class ModuleServer implements AutoCloseable {
     long room = memoryBytes / Float.BYTES - elements();
     if (length < 1 || length > room || lengths.putIfAbsent(module, length) != null) {
       throw new IllegalArgumentException(
-          "module "
-              + module
-              + " of "
-              + length
-              + " numbers (expected a new one of 1 to "
-              + room
-              + ")");
+          Texts.format(
+              "module %s of %s numbers (expected a new one of 1 to %s)", module, length, room));
     }
     if (length > transit.length()) {
       Pages.release(transit);
@@ -118,10 +115,7 @@ public final class ModuleServer implements AutoCloseable {
   }
 
   private void expectArrived(long elements) {
-    if (arrived != elements) {
-      throw new IllegalArgumentException(
-          arrived + " numbers in pieces (expected " + elements + ")");
-    }
+    Require.argument(arrived == elements, "%s numbers in pieces (expected %s)", arrived, elements);
   }
 
   private Float32Vector inTransit(int module) {

@@ -10,6 +10,7 @@ import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathPlan;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Texts;
 
 /**
  * A server's model if it has paths. It cuts pushes into modules, assembles paths, and counts each
@@ -60,11 +61,9 @@ public final class PathModel implements Modules {
     if (rules.sizes().size() != plan.shape().paths()
         || rules.sizes().stream().anyMatch(size -> size < 1)) {
       throw new IllegalArgumentException(
-          "shard sizes="
-              + rules.sizes()
-              + " (expected one above 0 for each of "
-              + plan.shape().paths()
-              + " paths)");
+          Texts.format(
+              "shard sizes=%s (expected one above 0 for each of %s paths)",
+              rules.sizes(), plan.shape().paths()));
     }
     this.plan = plan;
     this.store = store;
@@ -94,15 +93,10 @@ public final class PathModel implements Modules {
   public void restore(Modules saved) {
     if (!saved.plan().shape().equals(plan.shape()) || !saved.vectors().equals(vectors)) {
       throw new IllegalArgumentException(
-          "saved state has paths "
-              + saved.plan().shape()
-              + " with "
-              + saved.vectors()
-              + " (expected "
-              + plan.shape()
-              + " with "
-              + vectors
-              + "): resume with the paths and the outer optimizer that the run began with");
+          Texts.format(
+              "saved state has paths %s with %s (expected %s with %s): resume with the paths and"
+                  + " the outer optimizer that the run began with",
+              saved.plan().shape(), saved.vectors(), plan.shape(), vectors));
     }
     for (int module = 0; module < versions.length; module++) {
       versions[module] = saved.version(module);

@@ -7,6 +7,7 @@ import org.estafette.algorithm.PacketSender;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 
 /** Cuts a float32 vector into packets, and joins them. */
 final class Pieces {
@@ -47,15 +48,9 @@ final class Pieces {
         || count < 1
         || count > Math.min(into.length() - filled, payload.vector().length())) {
       throw new IllegalArgumentException(
-          "a piece of "
-              + packet.bytes()
-              + " bytes at element "
-              + offset
-              + " (expected the one at element "
-              + filled
-              + " of "
-              + into.length()
-              + ")");
+          Texts.format(
+              "a piece of %s bytes at element %s (expected the one at element %s of %s)",
+              packet.bytes(), offset, filled, into.length()));
     }
     MemorySegment.copy(
         memory(payload.vector()), 0, memory(into), offset * Float.BYTES, packet.bytes());

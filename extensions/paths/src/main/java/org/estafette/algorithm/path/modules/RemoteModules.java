@@ -12,6 +12,7 @@ import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.path.ModulesLostException;
 import org.estafette.algorithm.path.PathPlan;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,10 +197,11 @@ public final class RemoteModules implements ModuleStore {
 
   private void received(int from, long elements) {
     long sent = underWay.getOrDefault(from, 0L);
-    if (elements < 1 || elements > sent) {
-      throw new IllegalArgumentException(
-          "a receipt for " + elements + " numbers (expected 1 to " + sent + ")");
-    }
+    Require.argument(
+        elements >= 1 && elements <= sent,
+        "a receipt for %s numbers (expected 1 to %s)",
+        elements,
+        sent);
     underWay.put(from, sent - elements);
   }
 
@@ -241,10 +243,12 @@ public final class RemoteModules implements ModuleStore {
 
   private void checkLength(int module, FlatVector vector) {
     long length = plan.module(module).length();
-    if (vector.length() != length) {
-      throw new IllegalArgumentException(
-          "module " + module + ": length=" + vector.length() + " (expected " + length + ")");
-    }
+    Require.argument(
+        vector.length() == length,
+        "module %s: length=%s (expected %s)",
+        module,
+        vector.length(),
+        length);
   }
 
   private void tellAll(ModuleMessage message) {

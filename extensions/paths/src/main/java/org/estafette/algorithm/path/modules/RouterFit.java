@@ -10,6 +10,7 @@ import org.estafette.algorithm.path.Features;
 import org.estafette.algorithm.path.Router;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.notice.Require;
 
 /**
  * Fits a {@link Router} by k-means on a sample of the training documents. A path that would get
@@ -60,14 +61,12 @@ public final class RouterFit {
     long usual = Math.max(PASSAGE, (long) WINDOWS_PER_PASSAGE * context);
     int passage = (int) Math.clamp(data.shardTokens(0) / paths / PASSAGES_PER_PATH, 2, usual);
     List<Routing.Beginning> sample = Routing.sample(data, passage, SAMPLE);
-    if (sample.size() < paths) {
-      throw new IllegalArgumentException(
-          "training documents="
-              + sample.size()
-              + " (expected at least one for each of "
-              + paths
-              + " paths): use more data or fewer paths");
-    }
+    Require.argument(
+        sample.size() >= paths,
+        "training documents=%s (expected at least one for each of %s paths): use more data or fewer"
+            + " paths",
+        sample.size(),
+        paths);
     List<int[]> beginnings = sample.stream().map(Routing.Beginning::tokens).toList();
     Features features =
         new Features(

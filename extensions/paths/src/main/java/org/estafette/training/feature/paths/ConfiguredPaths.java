@@ -2,7 +2,6 @@ package org.estafette.training.feature.paths;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Dataset;
@@ -17,6 +16,7 @@ import org.estafette.algorithm.path.modules.ModulePlacement;
 import org.estafette.algorithm.path.modules.PathModel;
 import org.estafette.format.data.file.Phrases;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feed.Feed;
@@ -60,11 +60,10 @@ public final class ConfiguredPaths {
     if (blocks < shape.levels()) {
       throw refusal(
           config,
-          "a model of "
-              + Phrases.count(blocks, "layer")
-              + " (expected a built-in language model with at least one layer for each of the "
-              + shape.levels()
-              + " levels)");
+          Texts.format(
+              "a model of %s (expected a built-in language model with at least one layer for each"
+                  + " of the %s levels)",
+              Phrases.count(blocks, "layer"), shape.levels()));
     }
     List<LayerRange> ranges = new ArrayList<>();
     int end = 0;
@@ -75,11 +74,9 @@ public final class ConfiguredPaths {
     if (!ranges.isEmpty() && end != blocks) {
       throw refusal(
           config,
-          "paths.layers = "
-              + PathsSection.of(config).layers()
-              + " (expected a sum of "
-              + blocks
-              + ", the model's layers)");
+          Texts.format(
+              "paths.layers = %s (expected a sum of %s, the model's layers)",
+              PathsSection.of(config).layers(), blocks));
     }
     return ranges.isEmpty() ? PathPlan.evenly(blocks, shape.levels()) : List.copyOf(ranges);
   }
@@ -141,13 +138,9 @@ public final class ConfiguredPaths {
         IntStream.range(0, layers.size())
             .mapToObj(level -> plan.shape().choices().get(level) + " for " + layers.get(level))
             .collect(Collectors.joining(" and "));
-    return String.format(
-        Locale.ROOT,
+    return Texts.format(
         "%d through %d modules (%s), %,d parameters in all",
-        plan.shape().paths(),
-        plan.shape().modules(),
-        levels,
-        plan.parameters());
+        plan.shape().paths(), plan.shape().modules(), levels, plan.parameters());
   }
 
   String describeShards(Dataset data) {
@@ -156,10 +149,7 @@ public final class ConfiguredPaths {
         IntStream.range(0, data.shards())
             .mapToObj(path -> String.valueOf(Math.round(100 * data.shardTokens(path) / all)))
             .collect(Collectors.joining(", "));
-    return "reads "
-        + router.prefix()
-        + " tokens of a document; the paths get "
-        + shares
-        + " % of the data";
+    return Texts.format(
+        "reads %s tokens of a document; the paths get %s %% of the data", router.prefix(), shares);
   }
 }

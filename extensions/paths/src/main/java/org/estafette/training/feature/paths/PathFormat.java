@@ -4,12 +4,12 @@ import com.google.auto.service.AutoService;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.StringJoiner;
 import org.estafette.algorithm.path.ModuleStore;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.StoredTensor;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.checkpoint.CompositeFormat;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -39,12 +39,9 @@ public final class PathFormat implements CompositeFormat {
         long size = file.tensors().stream().mapToLong(StoredTensor::size).sum();
         total += size;
         lines.add(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "module %s  version %d, %,d parameters",
-                shape.name(module),
-                modules.version(module),
-                size));
+                shape.name(module), modules.version(module), size));
       }
     }
     for (int number = 0; number < shape.paths(); number++) {
@@ -54,7 +51,7 @@ public final class PathFormat implements CompositeFormat {
       }
       lines.add("path " + number + "      modules " + names);
     }
-    lines.add(String.format(Locale.ROOT, "%,d parameters", total));
+    lines.add(Texts.format("%,d parameters", total));
     return lines;
   }
 
@@ -62,15 +59,11 @@ public final class PathFormat implements CompositeFormat {
   public ConfigException notOneModel(StoredCheckpoint checkpoint) throws IOException {
     int paths = ModuleFiles.of(checkpoint).shape().paths();
     return new ConfigException(
-        checkpoint.folder()
-            + " has "
-            + paths
-            + " paths, and other programs and runs take a single model; write one with: estafette"
-            + " checkpoint export "
-            + checkpoint.folder()
-            + " TARGET --path P (P from 0 to "
-            + (paths - 1)
-            + "; `generate` shows the path of a prompt)");
+        Texts.format(
+            "%s has %s paths, and other programs and runs take a single model; write one with:"
+                + " estafette checkpoint export %s TARGET --path P (P from 0 to %s; `generate`"
+                + " shows the path of a prompt)",
+            checkpoint.folder(), paths, checkpoint.folder(), paths - 1));
   }
 
   @Override

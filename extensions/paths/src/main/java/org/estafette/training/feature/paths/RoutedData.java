@@ -5,6 +5,7 @@ import org.estafette.algorithm.data.Routing;
 import org.estafette.algorithm.path.PathShape;
 import org.estafette.algorithm.path.Router;
 import org.estafette.algorithm.path.modules.RouterFit;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feed.SettledData;
 
@@ -56,11 +57,10 @@ public final class RoutedData {
         || (prefix > 0 && prefix != router.prefix())) {
       throw ConfiguredPaths.refusal(
           config,
-          "a router that was fitted for "
-              + router.paths()
-              + " paths and paths.prefix = "
-              + router.prefix()
-              + " (expected the values that the run began with)");
+          Texts.format(
+              "a router that was fitted for %s paths and paths.prefix = %s (expected the values"
+                  + " that the run began with)",
+              router.paths(), router.prefix()));
     }
     return router;
   }

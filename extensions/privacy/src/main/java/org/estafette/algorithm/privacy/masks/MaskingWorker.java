@@ -19,6 +19,7 @@ import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -178,12 +179,10 @@ public final class MaskingWorker extends ForwardingWorker {
     if (!revealedFor.isEmpty() && !revealedFor.equals(claimed)) {
       // Such a server waits for ever for a worker that stays silent, but not for one that leaves.
       throw new IllegalStateException(
-          "the server asks for the sum of workers "
-              + claimed
-              + " after that of "
-              + revealedFor
-              + " (expected one sum per round, as two can uncover a push); do not join this"
-              + " coordinator again");
+          Texts.format(
+              "the server asks for the sum of workers %s after that of %s (expected one sum per"
+                  + " round, as two can uncover a push); do not join this coordinator again",
+              claimed, revealedFor));
     }
     revealedFor = claimed;
     SortedMap<Integer, byte[]> seeds = new TreeMap<>();

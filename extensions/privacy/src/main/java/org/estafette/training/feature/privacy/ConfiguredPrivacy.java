@@ -2,7 +2,6 @@ package org.estafette.training.feature.privacy;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,6 +17,7 @@ import org.estafette.algorithm.server.partial.PersonalWorker;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.Protection;
@@ -102,12 +102,10 @@ public final class ConfiguredPrivacy implements Protection {
     for (String name : names) {
       if (layout.tensors().stream().noneMatch(t -> t.name().startsWith(name))) {
         throw new ConfigException(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "estafette.privacy.personal has %s, but no tensor name starts with it (expected"
                     + " some of %s)",
-                name,
-                layout.tensors().stream().map(TensorSpec::name).toList()));
+                name, layout.tensors().stream().map(TensorSpec::name).toList()));
       }
     }
     List<TensorSpec> own =

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.record.RunFolder;
@@ -52,11 +53,10 @@ public final class PrivacyLedger {
         all.add(Json.LINES.readValue(line, Rounds.class));
       } catch (JsonProcessingException e) {
         throw new CheckpointException(
-            file
-                + ", line "
-                + (i + 1)
-                + " is damaged (expected noise, sampling and count of rounds), so the privacy"
-                + " spent is unknown; write it like the lines around it");
+            Texts.format(
+                "%s, line %s is damaged (expected noise, sampling and count of rounds), so the"
+                    + " privacy spent is unknown; write it like the lines around it",
+                file, i + 1));
       }
     }
     return all;

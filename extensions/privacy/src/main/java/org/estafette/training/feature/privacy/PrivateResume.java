@@ -4,9 +4,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.privacy.PrivacyAccount;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.RunFolder;
@@ -40,20 +40,16 @@ public final class PrivateResume {
     if (account.rounds() == 0) {
       if (wanted && history.version() > 0) {
         throw refusal(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "estafette.privacy.epsilon = %s, but the run in %s has trained without noise"
                     + " (expected off: no epsilon holds for its model); %s",
-                PrivacySection.of(config).epsilon(),
-                folder.path(),
-                NEW_RUN));
+                PrivacySection.of(config).epsilon(), folder.path(), NEW_RUN));
       }
       return;
     }
     if (!wanted) {
       throw refusal(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "estafette.privacy.epsilon = off, but the run in %s is differentially private"
                   + " (expected a budget: one round without noise ends the guarantee); to train"
                   + " without one, start a new run from its model with --init or --model",
@@ -76,10 +72,9 @@ public final class PrivateResume {
     PrivacySection privacy = PrivacySection.of(config);
     if (privacy.differentiallyPrivate() || (privacy.masked() && config.withoutServer())) {
       throw refusal(
-          "the run in "
-              + folder.path()
-              + " was never private, whatever its settings say: "
-              + privacy.withoutServer());
+          Texts.format(
+              "the run in %s was never private, whatever its settings say: %s",
+              folder.path(), privacy.withoutServer()));
     }
   }
 
@@ -123,16 +118,10 @@ public final class PrivateResume {
   private static void checkSame(String key, Object before, Object now) {
     if (!before.equals(now)) {
       throw refusal(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "estafette.%s = %s would split the data anew, but epsilon holds for each shard as it"
                   + " was (expected %s); add --set %s=%s, or %s",
-              key,
-              now,
-              before,
-              key,
-              before,
-              NEW_RUN));
+              key, now, before, key, before, NEW_RUN));
     }
   }
 
@@ -142,38 +131,27 @@ public final class PrivateResume {
     budget.resume(account, history.version(), history.stepsDone());
     double delta = PrivacySection.of(config).delta();
     String spent =
-        String.format(
-            Locale.ROOT,
+        Texts.format(
             "has spent epsilon %.2f of %.2f for delta %.1e in %d rounds",
-            account.epsilon(delta),
-            PrivacySection.of(config).epsilon(),
-            delta,
-            account.rounds());
+            account.epsilon(delta), PrivacySection.of(config).epsilon(), delta, account.rounds());
     if (history.newest() == null) {
       throw refusal(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the run in %s has no intact checkpoint, but %s. That adds to the epsilon of a new"
                   + " run on the same data: estafette train %s",
-              folder.path(),
-              spent,
-              folder.config()));
+              folder.path(), spent, folder.config()));
     }
     if (history.stepsDone() >= history.stepsOf(config)) {
       throw refusal(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the run in %s has finished its %d tokens and %s; train it further with --tokens N"
                   + " --set privacy.epsilon=TOTAL --resume",
-              folder.path(),
-              config.tokens(),
-              spent));
+              folder.path(), config.tokens(), spent));
     }
     if (budget.exhausted()) {
       double needed = account.epsilonAfter(budget.plan().cost(budget.roundsLeft()), delta);
       throw refusal(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the run in %s %s (expected enough left for another round). More training needs a"
                   + " larger budget, which includes what was spent: --set privacy.epsilon=%.1f"
                   + " covers the remaining %d rounds at noise %.2f",

@@ -5,13 +5,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
@@ -86,8 +86,7 @@ final class PrivateRun {
     notices.accept(
         Notice.labelled(
             "privacy",
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "epsilon %.2f of %.2f spent in %d rounds%s; noise %.2f from here on",
                 budget.account().epsilon(plan.delta()),
                 plan.epsilon(),
@@ -116,8 +115,7 @@ final class PrivateRun {
         notices.accept(
             Notice.of(
                 Label.WARNING,
-                String.format(
-                    Locale.ROOT,
+                Texts.format(
                     "the initial model has spent epsilon %.2f for delta %.1e; %s",
                     spent.epsilon(),
                     spent.delta(),

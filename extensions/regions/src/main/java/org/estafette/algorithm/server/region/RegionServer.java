@@ -24,6 +24,8 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,10 +94,11 @@ public final class RegionServer implements ServingWorker {
 
     public Plan {
       shards = shards.clone();
-      if (pushes < 1 || !(merge >= 0 && merge <= 1)) {
-        throw new IllegalArgumentException(
-            "region: pushes=" + pushes + ", merge=" + merge + " (expected >= 1, 0 … 1)");
-      }
+      Require.argument(
+          pushes >= 1 && merge >= 0 && merge <= 1,
+          "region: pushes=%s, merge=%s (expected >= 1, 0 … 1)",
+          pushes,
+          merge);
     }
   }
 
@@ -181,11 +184,9 @@ public final class RegionServer implements ServingWorker {
   public RegionServer(ServerWorker upstream, ParameterServer region, Plan plan) {
     if (plan.shards().length != region.plan().shardSizes().length) {
       throw new IllegalArgumentException(
-          "region: shards="
-              + plan.shards().length
-              + " (expected "
-              + region.plan().shardSizes().length
-              + ", as in its server's plan)");
+          Texts.format(
+              "region: shards=%s (expected %s, as in its server's plan)",
+              plan.shards().length, region.plan().shardSizes().length));
     }
     this.upstream = upstream;
     this.region = region;

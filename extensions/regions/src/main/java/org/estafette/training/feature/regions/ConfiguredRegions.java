@@ -21,6 +21,7 @@ import org.estafette.algorithm.server.region.RegionServer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.Exchange;
@@ -54,11 +55,10 @@ public final class ConfiguredRegions {
     this.regions = RegionsSection.of(config);
     if (dataset.shards() < regions.count()) {
       throw new ConfigException(
-          "estafette.shards.count = "
-              + dataset.shards()
-              + " with "
-              + regions.count()
-              + " regions (expected at least one shard per region)");
+          Texts.format(
+              "estafette.shards.count = %s with %s regions (expected at least one shard per"
+                  + " region)",
+              dataset.shards(), regions.count()));
     }
   }
 

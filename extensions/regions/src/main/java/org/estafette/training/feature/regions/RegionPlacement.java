@@ -3,6 +3,7 @@ package org.estafette.training.feature.regions;
 import java.util.List;
 import java.util.Optional;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 
 /** Says which region a worker belongs to, and which regions a machine serves. */
@@ -41,12 +42,11 @@ public final class RegionPlacement {
     return Optional.of(
         regions.pushes() > 2 * suitable
             ? Notice.caution(
-                "with regions.pushes = "
-                    + regions.pushes()
-                    + ", the regions seldom meet in a run of this length, which can raise its loss"
-                    + " by 15 % or more; --set regions.pushes="
-                    + suitable
-                    + " suits it")
+                Texts.format(
+                    "with regions.pushes = %s, the regions seldom meet in a run of this length,"
+                        + " which can raise its loss by 15 %% or more; --set regions.pushes=%s"
+                        + " suits it",
+                    regions.pushes(), suitable))
             : Notice.note(
                 "regions can end about 5 % above the loss of one server, so leave out"
                     + " --regions unless the link between them would hold the workers up"));

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.function.Consumer;
 import org.estafette.algorithm.Packet;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Require;
 
 /** A stage's link to one neighbour: what has arrived from there, and how numbers cross. */
 final class Boundary {
@@ -33,10 +34,10 @@ final class Boundary {
 
   /** Takes the packet over, unless it throws. */
   void add(long microBatch, Packet packet) {
-    if (arrived.size() == capacity) {
-      throw new IllegalArgumentException(
-          "more than " + capacity + " micro-batches at once (expected the same schedule as here)");
-    }
+    Require.argument(
+        arrived.size() != capacity,
+        "more than %s micro-batches at once (expected the same schedule as here)",
+        capacity);
     arrived.add(new Arrived(microBatch, packet));
   }
 
@@ -47,16 +48,12 @@ final class Boundary {
   /** The numbers of the oldest packet, valid until {@link #release}. */
   Float32Vector peek(long microBatch, long count) {
     Arrived next = arrived.element();
-    if (next.microBatch() != microBatch) {
-      throw new IllegalArgumentException(
-          "micro-batch "
-              + next.microBatch()
-              + " from host "
-              + host
-              + " (expected "
-              + microBatch
-              + ")");
-    }
+    Require.argument(
+        next.microBatch() == microBatch,
+        "micro-batch %s from host %s (expected %s)",
+        next.microBatch(),
+        host,
+        microBatch);
     if (!eightBits) {
       return Post.payload(next.packet(), count * Float.BYTES);
     }

@@ -9,6 +9,7 @@ import org.estafette.algorithm.stage.Schedule;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Says what a chain cannot do, so that a run can be refused before it starts. */
@@ -118,15 +119,10 @@ final class ChainCheck {
       if (pass.microBatch() != (pass.forward() ? forward : backward)
           || pass.microBatch() >= limit) {
         fault =
-            "gives "
-                + pass
-                + " after "
-                + forward
-                + " forward and "
-                + backward
-                + " backward passes (expected each in order, at most "
-                + ahead
-                + " ahead)";
+            Texts.format(
+                "gives %s after %s forward and %s backward passes (expected each in order, at most"
+                    + " %s ahead)",
+                pass, forward, backward, ahead);
         return false;
       }
       if (pass.microBatch() >= (pass.forward() ? forwarded : returned)) {

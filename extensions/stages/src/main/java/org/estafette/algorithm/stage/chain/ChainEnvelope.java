@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.estafette.algorithm.Packet;
+import org.estafette.notice.Require;
 
 /**
  * A message with the chain and the round that it belongs to, as the head of a packet.
@@ -69,9 +70,8 @@ record ChainEnvelope(long chain, long round, ChainMessage message) {
   static ChainEnvelope decode(byte[] head) {
     ByteBuffer in = ByteBuffer.wrap(head);
     try {
-      if (in.getInt() != MAGIC) {
-        throw new IllegalArgumentException("a packet of an unknown kind (expected one of a chain)");
-      }
+      Require.argument(
+          in.getInt() == MAGIC, "a packet of an unknown kind (expected one of a chain)");
       ChainEnvelope envelope = new ChainEnvelope(in.getLong(), in.getLong(), message(in));
       if (in.hasRemaining()) {
         throw new IllegalArgumentException(
@@ -141,10 +141,8 @@ record ChainEnvelope(long chain, long round, ChainMessage message) {
   }
 
   private static int limited(int count, int most, String what) {
-    if (count < 0 || count > most) {
-      throw new IllegalArgumentException(
-          count + " " + what + " (expected 0 to " + most + " in a chain)");
-    }
+    Require.argument(
+        count >= 0 && count <= most, "%s %s (expected 0 to %s in a chain)", count, what, most);
     return count;
   }
 }

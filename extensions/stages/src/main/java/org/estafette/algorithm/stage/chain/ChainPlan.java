@@ -5,13 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.model.LayerRange;
 import org.estafette.algorithm.stage.Schedule;
+import org.estafette.notice.Require;
 
 /**
  * What the driver and the stages of a chain agree on.
@@ -42,10 +42,11 @@ public record ChainPlan(long id, List<Member> stages, int batchSize, int length,
    */
   public ChainPlan {
     stages = List.copyOf(stages);
-    if (stages.isEmpty() || stages.size() > MAX_STAGES) {
-      throw new IllegalArgumentException(
-          "a chain of " + stages.size() + " stages (expected 1 to " + MAX_STAGES + ")");
-    }
+    Require.argument(
+        !stages.isEmpty() && stages.size() <= MAX_STAGES,
+        "a chain of %s stages (expected 1 to %s)",
+        stages.size(),
+        MAX_STAGES);
     Set<Integer> hosts = new HashSet<>();
     int layer = 0;
     for (Member stage : stages) {
@@ -59,20 +60,17 @@ public record ChainPlan(long id, List<Member> stages, int batchSize, int length,
       }
       layer = stage.layers().end();
     }
-    if (microBatch < 1
-        || microBatch > batchSize
-        || length < 1
-        || (long) batchSize * length > MAX_TOKENS) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "micro-batches of %d in batches of %d × %d tokens (expected 1 to %2$d, and 1 to %d"
-                  + " tokens)",
-              microBatch,
-              batchSize,
-              length,
-              MAX_TOKENS));
-    }
+    Require.argument(
+        microBatch >= 1
+            && microBatch <= batchSize
+            && length >= 1
+            && (long) batchSize * length <= MAX_TOKENS,
+        "micro-batches of %d in batches of %d × %d tokens (expected 1 to %2$d, and 1 to %d"
+            + " tokens)",
+        microBatch,
+        batchSize,
+        length,
+        MAX_TOKENS);
   }
 
   public int size() {

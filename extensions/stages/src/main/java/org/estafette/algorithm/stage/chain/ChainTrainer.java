@@ -32,6 +32,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Pages;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,10 +95,11 @@ public final class ChainTrainer implements LocalTrainer {
       TrainerOptions options,
       Device host,
       ChainLink link) {
-    if (ofStages.size() != plan.size()) {
-      throw new IllegalArgumentException(
-          ofStages.size() + " layouts (expected one for each of " + plan.size() + " stages)");
-    }
+    Require.argument(
+        ofStages.size() == plan.size(),
+        "%s layouts (expected one for each of %s stages)",
+        ofStages.size(),
+        plan.size());
     Optional<String> refusal =
         ChainCheck.refusal(options).or(() -> ChainCheck.refusal(schedule, plan));
     if (refusal.isPresent()) {
@@ -350,16 +352,12 @@ public final class ChainTrainer implements LocalTrainer {
   public void restore(TrainerState state) {
     int moments = options.optimizer().moments();
     boolean twice = drifts() && state.moments().size() == 2 * moments;
-    if (state.moments().size() != moments && !twice) {
-      throw new IllegalArgumentException(
-          "state with "
-              + state.moments().size()
-              + " moments (expected "
-              + moments
-              + " for "
-              + options.optimizer()
-              + ")");
-    }
+    Require.argument(
+        state.moments().size() == moments || twice,
+        "state with %s moments (expected %s for %s)",
+        state.moments().size(),
+        moments,
+        options.optimizer());
     state.moments().forEach(moment -> checkLength("moment", moment));
     for (int i = 0; i < moments; i++) {
       stages.scatter(

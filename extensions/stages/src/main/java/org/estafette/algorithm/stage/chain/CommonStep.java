@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.estafette.algorithm.Packet;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,12 +46,11 @@ final class CommonStep implements AutoCloseable {
 
   /** Takes the packet over, unless it throws. */
   void addTied(Packet packet) {
-    if (arrived.size() == Span.WINDOW) {
-      throw new IllegalArgumentException(
-          "more than "
-              + Span.WINDOW
-              + " pieces of a tied table at once (expected at most that many)");
-    }
+    Require.argument(
+        arrived.size() != Span.WINDOW,
+        "more than "
+            + Span.WINDOW
+            + " pieces of a tied table at once (expected at most that many)");
     arrived.add(packet);
   }
 

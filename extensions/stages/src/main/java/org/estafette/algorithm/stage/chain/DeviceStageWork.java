@@ -12,6 +12,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,10 +87,9 @@ public final class DeviceStageWork implements StageWork {
       sizes = Sizes.of(model, optimizer, needs);
       arena =
           device.allocate(
-              "a stage with parameters, gradient and moments of "
-                  + layout
-                  + " and "
-                  + model.memory().purpose(),
+              Texts.format(
+                  "a stage with parameters, gradient and moments of %s and %s",
+                  layout, model.memory().purpose()),
               sizes.total());
     } catch (RuntimeException | Error e) {
       model.close();

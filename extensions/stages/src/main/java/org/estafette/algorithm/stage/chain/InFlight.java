@@ -1,12 +1,13 @@
 package org.estafette.algorithm.stage.chain;
 
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Objects;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.stage.Pass;
 import org.estafette.algorithm.stage.Schedule;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** The micro-batches between their two passes at a stage, and those passes. */
@@ -101,14 +102,10 @@ final class InFlight {
             : pass.microBatch() == backward && backward < forward;
     if (!inOrder) {
       throw new IllegalStateException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "the schedule gave %s after %d forward and %d backward passes (expected each in"
                   + " order, at most %d ahead)",
-              pass,
-              forward,
-              backward,
-              slots.length - 1));
+              pass, forward, backward, slots.length - 1));
     }
   }
 
@@ -186,14 +183,12 @@ final class InFlight {
   /** Keeps the parameters that micro-batches in flight still need. */
   void beforeUpdate() {
     if (stashed && backward < forward) {
-      if (version - slots[index(backward)].version >= needs.stashes()) {
-        throw new IllegalStateException(
-            "the schedule keeps micro-batch "
-                + backward
-                + " in flight for more than "
-                + needs.stashes()
-                + " updates (expected at most one for each batch that it is ahead)");
-      }
+      Require.state(
+          version - slots[index(backward)].version < needs.stashes(),
+          "the schedule keeps micro-batch %s in flight for more than %s updates (expected at most"
+              + " one for each batch that it is ahead)",
+          backward,
+          needs.stashes());
       if (slots[index(forward - 1)].version == version) {
         work.stash(stashOf(version));
       }

@@ -11,6 +11,7 @@ import java.util.function.ToDoubleBiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.model.LayerRange;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,9 +46,7 @@ public final class LayerPlacement {
      * @throws IllegalArgumentException if the speed is not a positive number
      */
     public Host {
-      if (!(speed > 0 && Double.isFinite(speed))) {
-        throw new IllegalArgumentException("speed=" + speed + " (expected > 0)");
-      }
+      Require.argument(speed > 0 && Double.isFinite(speed), "speed=%s (expected > 0)", speed);
     }
   }
 

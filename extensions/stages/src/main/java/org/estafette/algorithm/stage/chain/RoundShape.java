@@ -1,6 +1,7 @@
 package org.estafette.algorithm.stage.chain;
 
 import org.estafette.algorithm.stage.Schedule;
+import org.estafette.notice.Require;
 
 /**
  * How the batches of a round are divided into steps, as evenly as possible.
@@ -9,10 +10,11 @@ import org.estafette.algorithm.stage.Schedule;
  */
 record RoundShape(int batches, int steps) {
   RoundShape {
-    if (steps < 1 || steps > batches) {
-      throw new IllegalArgumentException(
-          steps + " steps in a round of " + batches + " batches (expected at least one for each)");
-    }
+    Require.argument(
+        steps >= 1 && steps <= batches,
+        "%s steps in a round of %s batches (expected at least one for each)",
+        steps,
+        batches);
   }
 
   /** The number of batches before a step. */

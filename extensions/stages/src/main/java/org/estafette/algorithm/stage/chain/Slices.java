@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 
 /** Where the stages' slices lie in the vectors of the whole model. */
 final class Slices {
@@ -37,12 +38,9 @@ final class Slices {
       for (TensorSpec tensor : stages.get(s).tensors()) {
         if (!whole.get(tensor.name()).shape().equals(tensor.shape())) {
           throw new IllegalArgumentException(
-              tensor.name()
-                  + " has the shape "
-                  + tensor.shape()
-                  + " at a stage (expected "
-                  + whole.get(tensor.name()).shape()
-                  + ")");
+              Texts.format(
+                  "%s has the shape %s at a stage (expected %s)",
+                  tensor.name(), tensor.shape(), whole.get(tensor.name()).shape()));
         }
         holders.computeIfAbsent(tensor.name(), _ -> new ArrayList<>()).add(s);
       }

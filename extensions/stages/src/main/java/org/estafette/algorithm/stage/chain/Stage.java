@@ -1,10 +1,10 @@
 package org.estafette.algorithm.stage.chain;
 
 import java.util.Arrays;
-import java.util.Locale;
 import org.estafette.algorithm.Packet;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.stage.Schedule;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,16 +140,10 @@ public final class Stage implements AutoCloseable {
         || span.count() < 1
         || span.count() > Span.PIECE) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%d elements at %d of vector %d (expected 1 to %d within the %d of a vector up to"
                   + " %d)",
-              span.count(),
-              span.offset(),
-              vector,
-              Span.PIECE,
-              work.length(),
-              work.moments()));
+              span.count(), span.offset(), vector, Span.PIECE, work.length(), work.moments()));
     }
     return span.count() * Float.BYTES;
   }

@@ -10,6 +10,7 @@ import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.stage.Pass;
 import org.estafette.algorithm.stage.Schedule;
 import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,13 +96,10 @@ final class StageRound implements AutoCloseable {
     if (message.length() != work.length()
         || !message.tied().stream().allMatch(span -> span.within(work.length()))) {
       throw new IllegalArgumentException(
-          "a round for "
-              + message.length()
-              + " parameters, tied at "
-              + message.tied()
-              + " (expected "
-              + work.length()
-              + ": the same model on both machines)");
+          Texts.format(
+              "a round for %s parameters, tied at %s (expected %s: the same model on both"
+                  + " machines)",
+              message.length(), message.tied(), work.length()));
     }
     begin = message;
     tied = message.tied().stream().flatMap(span -> span.pieces().stream()).toList();

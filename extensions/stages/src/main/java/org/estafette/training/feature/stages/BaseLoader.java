@@ -14,6 +14,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
@@ -73,11 +74,10 @@ final class BaseLoader implements StageBase.Loader {
           VisibleText.of(String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
       if (config.isSet("model.init")) {
         throw new ConfigException(
-            "--base "
-                + where
-                + " is not the run's model ("
-                + why
-                + "); leave the option out, and this node fetches its layers from the coordinator",
+            Texts.format(
+                "--base %s is not the run's model (%s); leave the option out, and this node fetches"
+                    + " its layers from the coordinator",
+                where, why),
             e);
       }
       notices.accept(

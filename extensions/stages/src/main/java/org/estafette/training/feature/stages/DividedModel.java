@@ -1,7 +1,6 @@
 package org.estafette.training.feature.stages;
 
 import java.io.IOException;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.DecoderStages;
@@ -16,6 +15,7 @@ import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.model.ConfiguredModel;
@@ -62,12 +62,10 @@ final class DividedModel {
     Layout trained = model.adapters == null ? model.architecture : model.adapters.adapters();
     if (trained.parameters() != facts.parameters()) {
       throw new ConfigException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "this node's model has %,d parameters to train (expected the run's %,d); leave out"
                   + " this node's own settings of the model",
-              trained.parameters(),
-              facts.parameters()));
+              trained.parameters(), facts.parameters()));
     }
     return model;
   }

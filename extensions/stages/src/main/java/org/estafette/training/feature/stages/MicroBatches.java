@@ -1,12 +1,12 @@
 package org.estafette.training.feature.stages;
 
 import java.util.IntSummaryStatistics;
-import java.util.Locale;
 import java.util.Optional;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 
 /**
@@ -80,8 +80,7 @@ record MicroBatches(int sequences, int length, int size) {
     }
     return Optional.of(
         Notice.caution(
-            String.format(
-                Locale.ROOT,
+            Texts.format(
                 "a step has only %d %s, so each of the %d stages waits for %.0f %% of the time;"
                     + " take larger steps with --set model.accumulate=%d, or go without a flush"
                     + " with --set stages.schedule=stash, which takes more memory",

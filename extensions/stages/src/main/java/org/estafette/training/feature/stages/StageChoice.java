@@ -13,6 +13,7 @@ import static org.estafette.training.plan.Question.ENGINE;
 import static org.estafette.training.plan.Terms.Limit.when;
 
 import java.util.Optional;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.plan.Choice;
 import org.estafette.training.plan.Facts;
@@ -122,9 +123,8 @@ public enum StageChoice implements Choice {
       RunPlan plan, boolean broken, String format, Object... values) {
     return when(broken, format, values)
         .map(why ->
-            "this run cannot have "
-                + StagesSection.of(plan.config()).inWords()
-                + " stages: "
-                + why);
+            Texts.format(
+                "this run cannot have %s stages: %s",
+                StagesSection.of(plan.config()).inWords(), why));
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.training.feature.stages;
 
+import org.estafette.notice.Require;
 import org.estafette.training.memory.WorkerNeed;
 
 /**
@@ -18,9 +19,10 @@ public record StageFacts(int vocabulary, long parameters, WorkerNeed worker, lon
    * @throws IllegalArgumentException if the vocabulary is out of range
    */
   public StageFacts {
-    if (vocabulary < 1 || vocabulary > MAX_VOCABULARY) {
-      throw new IllegalArgumentException(
-          "vocabulary=" + vocabulary + " (expected 1 to " + MAX_VOCABULARY + ")");
-    }
+    Require.argument(
+        vocabulary >= 1 && vocabulary <= MAX_VOCABULARY,
+        "vocabulary=%s (expected 1 to %s)",
+        vocabulary,
+        MAX_VOCABULARY);
   }
 }

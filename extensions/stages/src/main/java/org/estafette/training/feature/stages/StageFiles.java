@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.files.ExtraFiles;
@@ -98,7 +98,7 @@ public final class StageFiles implements StageSource {
           || StoredMatrix.columnsOf(spec) % tensor.format().block() != 0
           || tensor.size() != tensor.format().bytes(spec.size())) {
         throw ExtraFiles.invalid(
-            String.format(Locale.ROOT, "it has no %s of the shape %s", spec.name(), spec.shape()));
+            Texts.format("it has no %s of the shape %s", spec.name(), spec.shape()));
       }
       listed.put(spec.name(), tensor);
     }

@@ -13,6 +13,7 @@ import org.estafette.algorithm.stage.chain.LayerPlacement.Share;
 import org.estafette.device.ProcessMemory;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ExchangeSection.Overlap;
 import org.estafette.training.engine.Engine;
@@ -224,11 +225,10 @@ final class StageMemoryPlan {
         };
     MemoryEstimate estimate = estimate();
     if (estimate.need().fits(room)) {
-      return "the layers do not fit into "
-          + hosts
-          + " equal shares of "
-          + MemoryNeed.gigabytes(local.memory())
-          + " of this machine's memory; let other machines take stages, with --invite";
+      return Texts.format(
+          "the layers do not fit into %s equal shares of %s of this machine's memory; let other"
+              + " machines take stages, with --invite",
+          hosts, MemoryNeed.gigabytes(local.memory()));
     }
     String remedy =
         hosts == 0 || !need(own).fits(room)

@@ -1,7 +1,6 @@
 package org.estafette.training.feature.stages;
 
 import java.io.IOException;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.model.DecoderStages;
@@ -17,6 +16,7 @@ import org.estafette.device.Device;
 import org.estafette.kernel.ComputeThreads;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Processors;
 import org.estafette.training.config.setting.ConfigException;
@@ -167,8 +167,7 @@ public final class StageParts implements AutoCloseable {
             room, device, ChainSettings.streams(config, ownDriver), tableBytes(facts, model));
     if (memory < facts.layer()) {
       throw new ConfigException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "a stage with one layer needs %s of memory (expected at most the %s that are left"
                   + " beside the JVM, of %s); the run needs a machine with more memory%s",
               MemoryNeed.gigabytes(facts.layer()),
@@ -252,8 +251,7 @@ public final class StageParts implements AutoCloseable {
         || plan.length() > config.model().context()
         || plan.microBatch() > config.model().stepBatch()) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "a chain of %d layers with micro-batches of %d × %d tokens (expected %d layers, and"
                   + " at most %d × %d tokens); leave out this node's own settings of the model",
               layers,

@@ -2,6 +2,7 @@ package org.estafette.training.feature.stages;
 
 import java.util.List;
 import org.estafette.kernel.WeightFormat;
+import org.estafette.notice.Require;
 import org.estafette.training.files.FileManifest;
 import org.estafette.training.files.ListedFile;
 
@@ -14,9 +15,7 @@ record TensorList(long unread, List<Tensor> tensors) {
   /** A tensor's bytes in that format, without a header. */
   record Tensor(String name, WeightFormat format, long size, String sha256) {
     Tensor {
-      if (!ListedFile.isName(name)) {
-        throw new IllegalArgumentException("the name " + name + " (expected that of a tensor)");
-      }
+      Require.argument(ListedFile.isName(name), "the name %s (expected that of a tensor)", name);
       var _ = new ListedFile(name, size, sha256);
     }
 
@@ -27,8 +26,8 @@ record TensorList(long unread, List<Tensor> tensors) {
 
   TensorList {
     tensors = List.copyOf(tensors);
-    if (unread < 0 || tensors.size() > FileManifest.MAX_FILES) {
-      throw new IllegalArgumentException("a negative size, or too many tensors");
-    }
+    Require.argument(
+        unread >= 0 && tensors.size() <= FileManifest.MAX_FILES,
+        "a negative size, or too many tensors");
   }
 }

@@ -16,6 +16,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.format.data.FileProvider;
 import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.notice.Require;
 
 /** {@code data.kind = "cifar10"}: CIFAR-10 in its binary version. */
 @AutoService(DatasetProvider.class)
@@ -39,11 +40,10 @@ public final class CifarProvider implements RowProvider, FileProvider {
   @Override
   public Dataset open(DatasetRequest request) {
     String path = request.text("path", "");
-    if (path.isEmpty()) {
-      throw new IllegalArgumentException(
-          "it needs data.path (or --data): the folder with data_batch_1.bin … and test_batch.bin of"
-              + " CIFAR-10's binary version; data.kind = images needs no data");
-    }
+    Require.argument(
+        !path.isEmpty(),
+        "it needs data.path (or --data): the folder with data_batch_1.bin … and test_batch.bin of"
+            + " CIFAR-10's binary version; data.kind = images needs no data");
     try {
       CifarReader.Tables tables = new CifarReader(request.progress()).read(Path.of(path));
       return ImageDataset.of(

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.table.TableCells.Row;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** What the cells of a table mean: nothing, a number or a category. */
@@ -115,11 +116,9 @@ final class CellValues {
       throw table.refusal(
           comma,
           column,
-          ", but "
-              + table.position(point)
-              + " has "
-              + VisibleText.quoted(point.get(column))
-              + " (expected either decimal commas or decimal points)");
+          Texts.format(
+              ", but %s has %s (expected either decimal commas or decimal points)",
+              table.position(point), VisibleText.quoted(point.get(column))));
     }
     if (!own.isEmpty()) {
       return point != null ? DecimalMark.POINT : DecimalMark.COMMA;

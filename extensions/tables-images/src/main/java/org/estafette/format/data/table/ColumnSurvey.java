@@ -23,6 +23,7 @@ import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.table.TableColumns.Column;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /** Finds out which columns of a table hold numbers, which categories, and which nothing of use. */
 final class ColumnSurvey {
@@ -93,14 +94,13 @@ final class ColumnSurvey {
     if (classes.size() > (isDeclared(label) ? MAX_DECLARED : mostCategories(rows))) {
       throw new UnreadableDataException(
           table.file(),
-          "the label "
-              + quoted(table.nameOf(label))
-              + " has "
-              + count(classes.size(), "different value")
-              + " in "
-              + count(rows, "row")
-              + " (expected classes, as only they can be predicted): group the values"
-              + (classes.size() > MAX_DECLARED ? "" : ", or give the column to --categorical"));
+          Texts.format(
+              "the label %s has %s in %s (expected classes, as only they can be predicted): group"
+                  + " the values%s",
+              quoted(table.nameOf(label)),
+              count(classes.size(), "different value"),
+              count(rows, "row"),
+              classes.size() > MAX_DECLARED ? "" : ", or give the column to --categorical"));
     }
     return List.copyOf(classes);
   }
@@ -247,10 +247,9 @@ final class ColumnSurvey {
       if (other != null) {
         notices.accept(
             Notice.caution(
-                quoted(table.nameOf(column))
-                    + " has "
-                    + listed(List.of(other, category))
-                    + ", which count as different values"));
+                Texts.format(
+                    "%s has %s, which count as different values",
+                    quoted(table.nameOf(column)), listed(List.of(other, category)))));
         return;
       }
     }

@@ -18,6 +18,7 @@ import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.table.TableCells.Row;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /** The rows of a file that have a label. */
 final class LabelledTable {
@@ -58,12 +59,11 @@ final class LabelledTable {
       notices.accept(
           Notice.of(
               Label.LEFT_OUT,
-              count(without.size(), "row")
-                  + " of "
-                  + all.shortName()
-                  + " without a label, from "
-                  + all.position(without.getFirst())
-                  + " on"));
+              Texts.format(
+                  "%s of %s without a label, from %s on",
+                  count(without.size(), "row"),
+                  all.shortName(),
+                  all.position(without.getFirst()))));
     }
     this.values = new CellValues(all.with(with), options);
   }

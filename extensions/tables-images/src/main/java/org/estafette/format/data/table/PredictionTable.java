@@ -9,12 +9,12 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /**
  * A table whose rows a model is to label, and which is written again with the predictions.
@@ -80,7 +80,7 @@ public final class PredictionTable {
         for (int c = 0; c < classes; c++) {
           float p = probabilities[row * classes + c];
           best = p > probabilities[row * classes + best] ? c : best;
-          cells.add(mark.spell(String.format(Locale.ROOT, "%.4f", p)));
+          cells.add(mark.spell(Texts.format("%.4f", p)));
         }
         cells.add(table.names().size(), run.classes().get(best));
         write(cells, csv);

@@ -17,6 +17,7 @@ import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.table.TableCells.Row;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /** Turns the cells of a table into the rows that a run's model reads. */
 final class RowEncoder {
@@ -61,11 +62,10 @@ final class RowEncoder {
     if (size > MAX_FEATURES) {
       throw new UnreadableDataException(
           table.file(),
-          "its rows take "
-              + count(size, "number")
-              + ", one for each category (expected at most "
-              + count(MAX_FEATURES, "number")
-              + "): use fewer rows, or --ignore columns with many categories");
+          Texts.format(
+              "its rows take %s, one for each category (expected at most %s): use fewer rows, or"
+                  + " --ignore columns with many categories",
+              count(size, "number"), count(MAX_FEATURES, "number")));
     }
     float[] features = new float[(int) size];
     Arrays.fill(features, Float.NaN);
@@ -105,12 +105,10 @@ final class RowEncoder {
     if (training && !unknown.isEmpty()) {
       throw new UnreadableDataException(
           table.file(),
-          "the run has no column "
-              + listed(unknown)
-              + " (expected some of "
-              + listed(run.names())
-              + "): rename it, leave it out with --ignore, or "
-              + ANNOUNCE);
+          Texts.format(
+              "the run has no column %s (expected some of %s): rename it, leave it out with"
+                  + " --ignore, or %s",
+              listed(unknown), listed(run.names()), ANNOUNCE));
     }
     if (!unknown.isEmpty()) {
       notices.accept(Notice.of(Label.LEFT_OUT, listed(unknown) + " (not known to the model)"));
@@ -143,11 +141,10 @@ final class RowEncoder {
       if (far > 0) {
         notices.accept(
             Notice.caution(
-                quoted(known.name())
-                    + " has "
-                    + count(far, "number")
-                    + " more than 100 deviations from the run's mean, and cut off there; check the"
-                    + " unit"));
+                Texts.format(
+                    "%s has %s more than 100 deviations from the run's mean, and cut off there;"
+                        + " check the unit",
+                    quoted(known.name()), count(far, "number"))));
       }
       return;
     }
@@ -169,11 +166,9 @@ final class RowEncoder {
     if (!unseen.isEmpty()) {
       notices.accept(
           Notice.caution(
-              "the model has not seen "
-                  + listed(unseen)
-                  + " in "
-                  + quoted(known.name())
-                  + ", so those cells count as empty"));
+              Texts.format(
+                  "the model has not seen %s in %s, so those cells count as empty",
+                  listed(unseen), quoted(known.name()))));
     }
   }
 
@@ -202,9 +197,8 @@ final class RowEncoder {
     return table.refusal(
         row,
         column,
-        " (expected one of "
-            + listed(known)
-            + ", which the run knows): correct it"
-            + (training ? ", or " + ANNOUNCE : ""));
+        Texts.format(
+            " (expected one of %s, which the run knows): correct it%s",
+            listed(known), training ? ", or " + ANNOUNCE : ""));
   }
 }

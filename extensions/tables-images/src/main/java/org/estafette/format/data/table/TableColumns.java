@@ -16,6 +16,7 @@ import org.apache.commons.io.function.Uncheck;
 import org.estafette.algorithm.table.TableSchema;
 import org.estafette.format.IndentedJson;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,21 +155,16 @@ public record TableColumns(
   public TableColumns with(TableColumns site) {
     if (!TableCells.key(label).equals(TableCells.key(site.label))) {
       throw new IllegalArgumentException(
-          "its label is "
-              + quoted(site.label)
-              + " (expected "
-              + quoted(label)
-              + ", as in the run)");
+          Texts.format(
+              "its label is %s (expected %s, as in the run)", quoted(site.label), quoted(label)));
     }
     if (classes.size() > 1
         && site.classes.size() > 1
         && site.classes.stream().noneMatch(classes::contains)) {
       throw new IllegalArgumentException(
-          "its classes are "
-              + listed(site.classes)
-              + " (expected some of "
-              + listed(classes)
-              + "): spell the labels alike at all sites");
+          Texts.format(
+              "its classes are %s (expected some of %s): spell the labels alike at all sites",
+              listed(site.classes), listed(classes)));
     }
     List<String> unused = union(leftOut, site.leftOut);
     List<String> names = names();
@@ -232,13 +228,9 @@ public record TableColumns(
       int column = TableCells.find(names(), name.strip());
       if (column < 0) {
         throw new IllegalArgumentException(
-            "the modality "
-                + quoted(group)
-                + " names "
-                + quoted(name)
-                + " (expected one of "
-                + listed(names())
-                + ")");
+            Texts.format(
+                "the modality %s names %s (expected one of %s)",
+                quoted(group), quoted(name), listed(names())));
       }
       members.add(column);
     }

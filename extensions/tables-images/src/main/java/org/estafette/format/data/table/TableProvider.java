@@ -37,6 +37,8 @@ import org.estafette.format.data.folder.DataSetName;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /** {@code data.kind = "table"}: labelled rows of numbers and categories, with empty cells. */
 @AutoService(DatasetProvider.class)
@@ -108,11 +110,9 @@ public final class TableProvider implements RowProvider, FileProvider {
     if (training.rows() < request.shards()) {
       throw new UnreadableDataException(
           request.text("path"),
-          "it has "
-              + count(training.rows(), "row")
-              + " to train on (expected at least "
-              + request.shards()
-              + ", one for each shard)");
+          Texts.format(
+              "it has %s to train on (expected at least %s, one for each shard)",
+              count(training.rows(), "row"), request.shards()));
     }
     RowTable validation =
         other == null
@@ -153,11 +153,10 @@ public final class TableProvider implements RowProvider, FileProvider {
             .modalities()
             .equals(model.schema().modalities())) {
       throw new IllegalArgumentException(
-          "--modality is "
-              + listed(options.modalities())
-              + " (expected "
-              + (model.modalities().isEmpty() ? "none" : listed(model.modalities()))
-              + ")");
+          Texts.format(
+              "--modality is %s (expected %s)",
+              listed(options.modalities()),
+              model.modalities().isEmpty() ? "none" : listed(model.modalities())));
     }
     for (String name : options.categorical()) {
       if ((model.column(name) == null || model.isNumeric(name))
@@ -213,10 +212,9 @@ public final class TableProvider implements RowProvider, FileProvider {
 
   private static LabelledTable table(String path, TableOptions options, Consumer<Notice> notices)
       throws UnreadableDataException {
-    if (path.isEmpty() || options.label().isEmpty()) {
-      throw new IllegalArgumentException(
-          "a table needs its file and the column to predict (expected --data FILE --label COLUMN)");
-    }
+    Require.argument(
+        !path.isEmpty() && !options.label().isEmpty(),
+        "a table needs its file and the column to predict (expected --data FILE --label COLUMN)");
     if (DataSetName.of(path) != null) {
       throw new UnreadableDataException(
           path,
@@ -262,11 +260,10 @@ public final class TableProvider implements RowProvider, FileProvider {
     int size = all.json(false).getBytes(StandardCharsets.UTF_8).length;
     if (size > TableColumns.MAX_BYTES) {
       throw new IllegalArgumentException(
-          "describing "
-              + count(all.columns().size(), "column")
-              + " and their categories takes "
-              + count(size, "byte")
-              + " (expected at most 64 KiB): leave some out with --ignore");
+          Texts.format(
+              "describing %s and their categories takes %s (expected at most 64 KiB): leave some"
+                  + " out with --ignore",
+              count(all.columns().size(), "column"), count(size, "byte")));
     }
     return all;
   }
@@ -286,11 +283,9 @@ public final class TableProvider implements RowProvider, FileProvider {
       for (String name : named) {
         if (TableCells.find(names.stream().distinct().toList(), name) < 0) {
           throw new IllegalArgumentException(
-              "there is no column "
-                  + quoted(name)
-                  + " for --ignore or --categorical (expected one of "
-                  + listed(names)
-                  + ")");
+              Texts.format(
+                  "there is no column %s for --ignore or --categorical (expected one of %s)",
+                  quoted(name), listed(names)));
         }
       }
     }

@@ -38,6 +38,7 @@ import org.estafette.format.data.file.TextDecoder;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.table.TableCells.Row;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,17 +222,14 @@ final class TableReader {
       Row row = new Row(csv.line(), cells);
       if (cells.stream().skip(names.size()).anyMatch(cell -> !cell.isEmpty())) {
         throw refusal(
-            "line "
-                + row.number()
-                + " has "
-                + cells.size()
-                + " cells (expected "
-                + names.size()
-                + ", as in the header in line "
-                + (form.above() + 1)
-                + "): put a cell that contains "
-                + quoted(String.valueOf(form.separator()))
-                + " in double quotes");
+            Texts.format(
+                "line %s has %s cells (expected %s, as in the header in line %s): put a cell that"
+                    + " contains %s in double quotes",
+                row.number(),
+                cells.size(),
+                names.size(),
+                form.above() + 1,
+                quoted(String.valueOf(form.separator()))));
       }
       if (cells.size() < names.size()) {
         shorter.add(row);
@@ -245,11 +243,10 @@ final class TableReader {
     shorter.removeIf(row -> rows.isEmpty() || row.number() > rows.getLast().number());
     if (!shorter.isEmpty()) {
       note(
-          "has "
-              + count(shorter.size(), "row")
-              + " with fewer cells than the header, the first in line "
-              + shorter.getFirst().number()
-              + "; their last columns count as empty");
+          Texts.format(
+              "has %s with fewer cells than the header, the first in line %s; their last columns"
+                  + " count as empty",
+              count(shorter.size(), "row"), shorter.getFirst().number()));
     }
     return new TableCells(file, names, rows, form.separator());
   }
@@ -263,10 +260,9 @@ final class TableReader {
       if (numeric != null
           && (DecimalMark.isNumber(first) || !numeric.test(names.get(firstFilled(last))))) {
         note(
-            "may have a total or a note in line "
-                + last.number()
-                + ", which is kept: "
-                + quoted(first));
+            Texts.format(
+                "may have a total or a note in line %s, which is kept: %s",
+                last.number(), quoted(first)));
         break;
       }
       end--;
@@ -275,10 +271,9 @@ final class TableReader {
     for (Row row : summaries) {
       String first = row.get(firstFilled(row));
       note(
-          "has a total or a note in line "
-              + row.number()
-              + ", which is left out: "
-              + quoted(first));
+          Texts.format(
+              "has a total or a note in line %s, which is left out: %s",
+              row.number(), quoted(first)));
     }
     summaries.clear();
   }

@@ -21,6 +21,7 @@ import org.estafette.methods.flow.Dense;
 import org.estafette.methods.flow.Flow;
 import org.estafette.methods.flow.FlowLayer;
 import org.estafette.methods.flow.Scaling;
+import org.estafette.notice.Require;
 
 /**
  * Reads a flow from a safetensors file. Its layers encode in the order of their numbers N:
@@ -120,15 +121,15 @@ final class FlowFile {
   }
 
   private FlowLayer layer(String prefix, Names names, int width) throws ModelFileException {
-    if (names.affine && names.coupling) {
-      throw new IllegalArgumentException(
-          "tensors of an affine and of a coupling layer (expected a number for each layer)");
-    }
+    Require.argument(
+        !names.affine || !names.coupling,
+        "tensors of an affine and of a coupling layer (expected a number for each layer)");
     StoredTensor first = file.get(prefix + (names.affine ? ".weight" : ".mask"));
-    if (first.shape().isEmpty() || first.shape().getLast() != width) {
-      throw new IllegalArgumentException(
-          "the shape " + first.shape() + " (expected " + width + " features, as the data has)");
-    }
+    Require.argument(
+        !first.shape().isEmpty() && first.shape().getLast() == width,
+        "the shape %s (expected %s features, as the data has)",
+        first.shape(),
+        width);
     if (names.affine) {
       double[] bias = bias(prefix, first.shape().getFirst().intValue());
       return first.shape().size() == 1

@@ -5,6 +5,8 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.table.TableSchema;
 import org.estafette.algorithm.table.TableSchema.Modality;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 
 /**
  * The shape and the loss of a {@link ModularNetwork}.
@@ -35,23 +37,17 @@ public record ModularConfig(
    */
   public ModularConfig {
     encoders = List.copyOf(encoders);
-    if (state < 1 || hidden < 1) {
-      throw new IllegalArgumentException(
-          "state=" + state + ", hidden=" + hidden + " (expected at least 1)");
-    }
+    Require.argument(
+        state >= 1 && hidden >= 1, "state=%s, hidden=%s (expected at least 1)", state, hidden);
     double parameters =
         (schema.width() + (2.0 * state + 1) * encoders.size()) * hidden
             + (double) state * (encoders.size() + schema.classes().size());
     if (parameters > MAX_PARAMETERS) {
       throw new IllegalArgumentException(
-          encoders.size()
-              + " encoders for "
-              + schema.width()
-              + " features need "
-              + (long) parameters
-              + " parameters (expected at most "
-              + MAX_PARAMETERS
-              + "): use fewer columns, or a smaller state or hidden layer");
+          Texts.format(
+              "%s encoders for %s features need %s parameters (expected at most %s): use fewer"
+                  + " columns, or a smaller state or hidden layer",
+              encoders.size(), schema.width(), (long) parameters, MAX_PARAMETERS));
     }
   }
 

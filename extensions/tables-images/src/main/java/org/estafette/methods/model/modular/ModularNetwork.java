@@ -1,7 +1,6 @@
 package org.estafette.methods.model.modular;
 
 import java.util.Arrays;
-import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.InitialValues;
 import org.estafette.algorithm.model.ModelProvider;
@@ -14,6 +13,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.notice.Texts;
 
 /**
  * The network of MoDN and MultiModN. A row begins with the trainable state s₀. Each encoder for
@@ -217,8 +217,7 @@ public final class ModularNetwork implements ModularModel {
     int classes = config.schema().classes().size();
     if (label < 0 || label >= classes) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT, "label %d of row %d (expected 0 … %d)", label, row, classes - 1));
+          Texts.format("label %d of row %d (expected 0 … %d)", label, row, classes - 1));
     }
     return label;
   }
