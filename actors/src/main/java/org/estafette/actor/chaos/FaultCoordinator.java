@@ -52,7 +52,6 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private final FaultInjection run;
   private final PausableClock clock;
   private final TensorPort port;
-  private final Consumer<ServerMessage> server;
   private final VersionTriggers triggers;
   private final FaultTracker tracker;
   private final LiveTargets targets;
@@ -91,42 +90,28 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   /**
    * @param first the number of the next fault, which is above those from before a resume
    */
-  static Behavior<Message> create(
-      FaultInjection run,
-      PausableClock clock,
-      ResumePosition position,
-      TensorPort port,
-      long first,
-      Consumer<ServerMessage> server) {
-    return Behaviors.setup(c ->
-        Behaviors.withTimers(
-            t -> new FaultCoordinator(c, t, run, clock, position, port, first, server)));
-  }
-
-  private FaultCoordinator(
+  FaultCoordinator(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
       FaultInjection run,
       PausableClock clock,
       ResumePosition position,
       TensorPort port,
-      long first,
-      Consumer<ServerMessage> server) {
+      long first) {
     super(context);
     this.timers = timers;
     this.run = run;
     this.clock = clock;
     this.port = port;
-    this.server = server;
     this.targets = new LiveTargets(Cluster.get(context.getSystem()), run);
-    this.triggers = new VersionTriggers(run.plan());
+    this.triggers = new VersionTriggers(run.plan);
     this.tracker =
         new FaultTracker(
-            (at, event) -> server.accept(new ServerMessage.FaultOccurred(event)), first);
-    this.seed = run.plan().seed();
+            (at, event) -> run.tellServer(new ServerMessage.FaultOccurred(event)), first);
+    this.seed = run.plan.seed();
     // Faults before the resume position have already been injected.
     double since = position.seconds() == 0 ? 0 : position.seconds() + 2 * TIMER_TOLERANCE;
-    run.plan().faults().stream().filter(t -> t.at() >= since).forEach(this::schedule);
+    run.plan.faults().stream().filter(t -> t.at() >= since).forEach(this::schedule);
     triggers.reached(position.version());
     run.awaits(triggers.next());
   }
@@ -241,7 +226,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       case Fault.Poison f when f.who().isServer() -> refuse(f, "the server takes no local steps");
       case Fault.Freeze f when f.who().isServer() -> {
         begin(f); // The server records the fault, which it cannot do while it is frozen.
-        server.accept(new ServerMessage.FreezeServer(f.seconds()));
+        run.tellServer(new ServerMessage.FreezeServer(f.seconds()));
       }
       case Fault.SkewClock f ->
           refuse(f, "a run uses only monotonic clocks, so the wall clock has no effect");
@@ -338,7 +323,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private void killServer(Fault.Kill k) {
     if (run.canCrashServer()) {
       tracker.began(now(), k);
-      server.accept(new ServerMessage.CrashServer());
+      run.tellServer(new ServerMessage.CrashServer());
     } else {
       refuse(k, "no other node can take over the server; train --processes --standby starts one");
     }
@@ -380,7 +365,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     if (worker != null && worker.guest()) {
       refuse(k, k.who() + " is a guest, which has no media driver");
     } else if (worker == null || worker.endpoint().sharesMemoryWith(port.endpoint())) {
-      if (run.ownsDriver()) {
+      if (run.ownsDriver) {
         tracker.ended(now(), tracker.began(now(), k));
         port.killDriver();
       } else {

@@ -1,4 +1,6 @@
 package org.estafette.actor.chaos;
+import akka.actor.typed.Behavior;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
@@ -43,9 +45,9 @@ public final class FaultInjection implements FaultHooks {
 
   private static final long MAX_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private final int ownWorkers;
-  private final boolean ownsDriver;
-  private final FaultPlan plan;
+  final int ownWorkers;
+  final boolean ownsDriver;
+  final FaultPlan plan;
   private final NodeFaults activeFaults = new NodeFaults("coordinator");
   private final CompletableFuture<ActorRef<FaultCoordinator.Message>> coordinator =
       new CompletableFuture<>();
@@ -81,9 +83,6 @@ public final class FaultInjection implements FaultHooks {
     return activeFaults;
   }
 
-  FaultPlan plan() {
-    return plan;
-  }
 
   public void processes(ProcessKiller killer) {
     processes = killer;
@@ -105,13 +104,7 @@ public final class FaultInjection implements FaultHooks {
     hostsOfWorkers = ofWorkers;
   }
 
-  int ownWorkers() {
-    return ownWorkers;
-  }
 
-  boolean ownsDriver() {
-    return ownsDriver;
-  }
 
   Set<String> guests() {
     return guests.get();
@@ -149,10 +142,8 @@ public final class FaultInjection implements FaultHooks {
       ResumePosition position,
       TensorPort port,
       long first) {
-    coordinator.complete(
-        context.spawn(
-            FaultCoordinator.create(this, clock, position, port, first, this::tellServer),
-            "faults"));
+    Behavior<FaultCoordinator.Message> behavior = Actors.withTimers((own, timers) -> new FaultCoordinator(own, timers, this, clock, position, port, first));
+coordinator.complete(context.spawn(behavior, "faults"));
   }
 
   /** Ends all faults: the node shuts down. */
@@ -174,7 +165,7 @@ public final class FaultInjection implements FaultHooks {
   /**
    * Delivers at once, or when the run's actor is up: the faults of a short run must not be lost.
    */
-  private synchronized void tellServer(ServerMessage message) {
+  synchronized void tellServer(ServerMessage message) {
     Consumer<ServerMessage> to = serving;
     if (to == null) {
       buffered.add(message);

@@ -95,7 +95,7 @@ final class LiveTargets {
   /** Whether that is one of the run's own workers, and has yet to join for the first time. */
   boolean starting(String name) {
     return PeerId.named(name)
-        .filter(id -> !id.isServer() && id.slot() < run.ownWorkers() && !seen.contains(id))
+        .filter(id -> !id.isServer() && id.slot() < run.ownWorkers && !seen.contains(id))
         .isPresent();
   }
 

@@ -1,4 +1,5 @@
 package org.estafette.actor.chaos;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.RootActorPath;
 import akka.actor.typed.ActorSystem;
@@ -20,7 +21,7 @@ public final class StandbyFaults {
   /** Spawns the actor that takes this standby's faults. */
   public static void listen(ActorContext<?> guardian, FaultInjection faults) {
     guardian.spawn(
-        Behaviors.<WorkerMessage>receiveMessage(message -> {
+        Actors.<WorkerMessage>handling(message -> {
           switch (message) {
             case WorkerMessage.Kill _ -> faults.crash();
             case WorkerMessage.InjectFault m ->
@@ -29,7 +30,6 @@ public final class StandbyFaults {
                     .begin(m.id(), FaultFormat.parse(m.fault()), m.left(), m.seed());
             default -> {}
           }
-          return Behaviors.same();
         }),
         ACTOR);
   }

@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
@@ -75,24 +76,17 @@ final class ClusterBootstrap {
   }
 
   private Behavior<Message> start() {
-    ActorRef<SelfUp> up =
-        context.messageAdapter(SelfUp.class, s -> new Up(s.currentClusterState()));
-    Cluster.get(context.getSystem()).subscriptions().tell(new Subscribe<>(up, SelfUp.class));
+    Actors.followCluster(context, SelfUp.class, s -> new Up(s.currentClusterState()));
     lookUp();
     context.scheduleOnce(config.network().cluster().timeout(), context.getSelf(), new TimedOut());
     return Behaviors.receive(Message.class)
         .onMessage(Seeds.class, m -> found(m.seeds()))
-        .onMessage(NoSeeds.class, m -> none(m.why()))
+        .onMessage(NoSeeds.class, m -> lookAgain(m.why()))
         .onMessage(LookUp.class, m -> lookUp())
         .onMessage(Up.class, m -> up(m.state()))
         .onMessage(OtherCoordinator.class, m -> refuse(m.why()))
         .onMessage(TimedOut.class, m -> refuse(timeoutMessage()))
-        .onSignal(
-            PostStop.class,
-            s -> {
-              source.close();
-              return Behaviors.same();
-            })
+        .onSignal(PostStop.class, Actors.staying(_ -> source.close()))
         .build();
   }
 
@@ -118,12 +112,11 @@ final class ClusterBootstrap {
       List<Address> addresses = all.stream().map(ClusterBootstrap::address).toList();
       Cluster.get(context.getSystem()).manager().tell(new JoinSeedNodes(addresses));
     }
-    context.scheduleOnce(LOOKUP_INTERVAL, context.getSelf(), new LookUp());
-    return Behaviors.same();
-  }
+    return lookAgain(lastProblem);
+}
 
-  private Behavior<Message> none(String why) {
-    lastProblem = why;
+private Behavior<Message> lookAgain(String problem) {
+lastProblem = problem;
     context.scheduleOnce(LOOKUP_INTERVAL, context.getSelf(), new LookUp());
     return Behaviors.same();
   }

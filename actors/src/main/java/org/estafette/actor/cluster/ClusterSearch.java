@@ -56,17 +56,13 @@ final class ClusterSearch {
 
   ClusterSearch(
       ActorContext<NodeMessage> context,
-      TimerScheduler<NodeMessage> timers,
-      WorkerRole owner,
-      WorkerRole.Plan plan,
-      RunConfig config,
-      AddressSource source) {
+      TimerScheduler<NodeMessage> timers, WorkerRole owner) {
     this.context = context;
     this.timers = timers;
     this.owner = owner;
-    this.plan = plan;
-    this.config = config;
-    this.source = source;
+    this.plan = owner.plan;
+    this.config = owner.own;
+    this.source = owner.source;
     this.io = NodeActorSystem.io(context.getSystem());
   }
 

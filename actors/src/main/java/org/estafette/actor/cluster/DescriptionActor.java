@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
@@ -25,12 +26,7 @@ final class DescriptionActor {
 
   static Behavior<ServerMessage> create(RunDescription description) {
     return Behaviors.receive(ServerMessage.class)
-        .onMessage(
-            ServerMessage.DescribeRun.class,
-            m -> {
-              m.replyTo().tell(description);
-              return Behaviors.same();
-            })
+        .onMessage(ServerMessage.DescribeRun.class, Actors.staying(m -> m.replyTo().tell(description)))
         .build();
   }
 

@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -111,16 +112,12 @@ final class Downing {
    * @param dead the silence of a dead server
    */
   static Behavior<Tick> create(Supplier<Optional<Duration>> heartbeat, Duration dead) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> {
-          Downing downing = new Downing(context, heartbeat, dead);
-          context.spawn(Heartbeats.create(), "heartbeats");
-          timers.startTimerWithFixedDelay(new Tick(), TICK);
-          return Behaviors.receiveMessage(tick -> {
-            downing.decide();
-            return Behaviors.same();
-          });
-        }));
+    return Actors.withTimers((context, timers) -> {
+Downing downing = new Downing(context, heartbeat, dead);
+context.spawn(Heartbeats.create(), "heartbeats");
+timers.startTimerWithFixedDelay(new Tick(), TICK);
+return Actors.handling(_ -> downing.decide());
+});
   }
 
   private void decide() {

@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
@@ -49,10 +50,7 @@ final class FailoverNotice {
 
   private static Behavior<Message> announcer() {
     return Behaviors.setup(context -> {
-      ActorRef<Receptionist.Listing> listing =
-          context.messageAdapter(
-              Receptionist.Listing.class, l -> new Standbys(l.getServiceInstances(KEY)));
-      context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listing));
+      Actors.followService(context, KEY, Standbys::new);
       return announcing(Set.of(), "");
     });
   }
@@ -81,12 +79,7 @@ final class FailoverNotice {
     return Behaviors.setup(context -> {
       context.getSystem().receptionist().tell(Receptionist.register(KEY, context.getSelf()));
       return Behaviors.receive(Message.class)
-          .onMessage(
-              RunOver.class,
-              m -> {
-                over.accept(m.reason());
-                return Behaviors.same();
-              })
+          .onMessage(RunOver.class, Actors.staying(m -> over.accept(m.reason())))
           .build();
     });
   }

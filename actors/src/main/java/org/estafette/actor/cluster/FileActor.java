@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -20,16 +21,11 @@ final class FileActor {
   private FileActor() {}
 
   static void spawn(ActorContext<?> guardian, FileSource files) {
-    // Not on the threads for checkpoints and validation, which may be busy for minutes.
-    guardian.spawn(create(files), NAME, DispatcherSelector.blocking());
+    Behavior<FileMessage.Read> serving = Actors.handling(read -> read.replyTo().tell(answer(files, read)));
+// Not on the threads for checkpoints and validation, which may be busy for minutes.
+    guardian.spawn(serving, NAME, DispatcherSelector.blocking());
   }
 
-  private static Behavior<FileMessage.Read> create(FileSource files) {
-    return Behaviors.receiveMessage(read -> {
-      read.replyTo().tell(answer(files, read));
-      return Behaviors.same();
-    });
-  }
 
   private static FileMessage.Piece answer(FileSource files, FileMessage.Read read) {
     try {

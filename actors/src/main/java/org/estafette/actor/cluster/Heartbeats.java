@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.typed.Behavior;
@@ -73,16 +74,12 @@ final class Heartbeats {
   }
 
   static Behavior<Object> create() {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> {
+    return Actors.withTimers((context, timers) -> {
           Heartbeats heartbeats = new Heartbeats(context);
           timers.startTimerWithFixedDelay(
               new Tick(), context.getSystem().settings().config().getDuration(DETECTOR + INTERVAL));
-          return Behaviors.receiveMessage(message -> {
-            heartbeats.on(message);
-            return Behaviors.same();
-          });
-        }));
+          return Actors.handling(heartbeats::on);
+});
   }
 
   private void on(Object message) {

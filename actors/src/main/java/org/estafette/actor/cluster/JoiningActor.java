@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -39,7 +40,6 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   private final WorkerRole owner;
   private final WorkerRole.Plan plan;
   private final RunConfig config;
-  private final AddressSource source;
   private final DowningWait downing;
   private final TimerScheduler<NodeMessage> timers;
   private final ClusterSearch search;
@@ -54,49 +54,24 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   private @Nullable String over;
   private @Nullable Thread opener;
 
-  static Behavior<NodeMessage> create(
-      WorkerRole owner, WorkerRole.Plan plan, RunConfig config, AddressSource source) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(
-            timers -> new JoiningActor(context, timers, owner, plan, config, source)));
+  static Behavior<NodeMessage> create(WorkerRole owner) {
+    return Actors.withTimers((context, timers) -> new JoiningActor(context, timers, owner));
   }
 
   private JoiningActor(
       ActorContext<NodeMessage> context,
-      TimerScheduler<NodeMessage> timers,
-      WorkerRole owner,
-      WorkerRole.Plan plan,
-      RunConfig config,
-      AddressSource source) {
+      TimerScheduler<NodeMessage> timers, WorkerRole owner) {
     super(context);
     context.setLoggerName(JoiningActor.class); // The search writes to the same log.
     this.owner = owner;
-    this.plan = plan;
-    this.config = config;
-    this.source = source;
+    this.plan = owner.plan;
+    this.config = owner.own;
     this.timers = timers;
-    this.search = new ClusterSearch(context, timers, owner, plan, config, source);
+    this.search = new ClusterSearch(context, timers, owner);
     this.downing = new DowningWait(context.getSystem());
-    ActorRef<Receptionist.Listing> listing =
-        context.messageAdapter(
-            Receptionist.Listing.class,
-            l -> new NodeMessage.Servers(l.getServiceInstances(ServerMessage.KEY)));
-    context.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, listing));
-    Cluster.get(context.getSystem())
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(
-                    ClusterEvent.MemberRemoved.class,
-                    e -> new NodeMessage.MemberLeft(e.member().address(), isOwnRemoval(e))),
-                ClusterEvent.MemberRemoved.class));
-    Cluster.get(context.getSystem())
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(
-                    ClusterEvent.MemberUp.class, e -> new NodeMessage.MemberUp()),
-                ClusterEvent.MemberUp.class));
+    Actors.followService(context, ServerMessage.KEY, NodeMessage.Servers::new);
+Actors.followCluster(context, ClusterEvent.MemberRemoved.class, e -> new NodeMessage.MemberLeft(e.member().address(), isOwnRemoval(e)));
+Actors.followCluster(context, ClusterEvent.MemberUp.class, _ -> new NodeMessage.MemberUp());
     ActorRef<NodeMessage> self = context.getSelf();
     context.spawnAnonymous(FailoverNotice.standby(why -> self.tell(new NodeMessage.RunOver(why))));
     WorkerSpawner.subscribe(
@@ -109,14 +84,14 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   @Override
   public Receive<NodeMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(NodeMessage.Addresses.class, stay(search::onAddresses))
-        .onMessage(NodeMessage.NoAddresses.class, stay(search::onNoAddresses))
-        .onMessage(NodeMessage.LookUp.class, stay(m -> search.lookUp()))
+        .onMessage(NodeMessage.Addresses.class, Actors.staying(search::onAddresses))
+        .onMessage(NodeMessage.NoAddresses.class, Actors.staying(search::onNoAddresses))
+        .onMessage(NodeMessage.LookUp.class, Actors.staying(m -> search.lookUp()))
         .onMessage(NodeMessage.Diagnose.class, m -> orFail(search.diagnose(false)))
         .onMessage(NodeMessage.Diagnosed.class, m -> orFail(search.onDiagnosed(m)))
         .onMessage(NodeMessage.Servers.class, this::onServers)
         .onMessage(NodeMessage.MemberLeft.class, this::onMemberLeft)
-        .onMessage(NodeMessage.MemberUp.class, stay(m -> onMemberUp()))
+        .onMessage(NodeMessage.MemberUp.class, Actors.staying(m -> onMemberUp()))
         .onMessage(NodeMessage.RunOver.class, m -> onRunOver(m.reason()))
         .onMessage(NodeMessage.ContactLost.class, m -> fail(JoinException.temporary(m.why())))
         .onMessage(NodeMessage.Described.class, this::onDescribed)
@@ -130,7 +105,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
         .onSignal(
             PostStop.class,
             s -> {
-              source.close();
+              owner.source.close();
               if (opener != null) {
                 opener.interrupt(); // It may be fetching files.
               }
@@ -142,12 +117,6 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
         .build();
   }
 
-  private <M> Function<M, Behavior<NodeMessage>> stay(Consumer<M> handler) {
-    return m -> {
-      handler.accept(m);
-      return this;
-    };
-  }
 
   private Behavior<NodeMessage> orFail(@Nullable Throwable why) {
     return why == null ? this : fail(why);
@@ -248,7 +217,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
       return cannotTakePart(e);
     }
     String keys =
-        KeyDifference.between(described.keys(), config.network().security(), source.toString());
+        KeyDifference.between(described.keys(), config.network().security(), owner.source.toString());
     if (!keys.isEmpty()) {
       return cannotTakePart(new ConfigException(keys));
     }

@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
@@ -51,11 +52,7 @@ public final class LauncherRole extends Role {
   @Override
   void spawn(ActorContext<Runnable> guardian) {
     NodeActorSystem.formCluster(guardian.getSystem());
-    ActorRef<Receptionist.Listing> listings =
-        guardian.messageAdapter(
-            Receptionist.Listing.class,
-            listing -> () -> servers = listing.getServiceInstances(ServerMessage.KEY));
-    guardian.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, listings));
+    Actors.followService(guardian, ServerMessage.KEY, found -> () -> servers = found);
   }
 
   @Override

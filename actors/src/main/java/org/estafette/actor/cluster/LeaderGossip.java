@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
@@ -53,20 +54,11 @@ final class LeaderGossip {
   }
 
   static Behavior<?> create() {
-    return Behaviors.<Signal>setup(context ->
-        Behaviors.withTimers(timers -> {
-          LeaderGossip gossip = new LeaderGossip(context.getSystem(), timers);
-          akka.cluster.typed.Cluster.get(context.getSystem())
-              .subscriptions()
-              .tell(
-                  Subscribe.create(
-                      context.messageAdapter(ClusterDomainEvent.class, _ -> Signal.CHANGED),
-                      ClusterDomainEvent.class));
-          return Behaviors.receiveMessage(signal -> {
-            gossip.on(signal);
-            return Behaviors.same();
-          });
-        }));
+    return Actors.<Signal>withTimers((context, timers) -> {
+LeaderGossip gossip = new LeaderGossip(context.getSystem(), timers);
+Actors.followCluster(context, ClusterDomainEvent.class, _ -> Signal.CHANGED);
+return Actors.handling(gossip::on);
+});
   }
 
   private void on(Signal signal) {

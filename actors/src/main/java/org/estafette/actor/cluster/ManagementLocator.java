@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -37,7 +38,7 @@ final class ManagementLocator {
   record Located(String url, String host) implements Message, ControlMessage {}
 
   /** Actors that know the URL and can be reached. */
-  private record Announcers(Receptionist.Listing listing) implements Message {}
+  private record Announcers(Set<ActorRef<Message>> all) implements Message {}
 
   static void announce(ActorSystem<?> system, String url) {
     String host = host(system);
@@ -45,12 +46,7 @@ final class ManagementLocator {
         Behaviors.setup(context -> {
           context.getSystem().receptionist().tell(Receptionist.register(KEY, context.getSelf()));
           return Behaviors.receive(Message.class)
-              .onMessage(
-                  Locate.class,
-                  m -> {
-                    m.replyTo().tell(new Located(url, host));
-                    return Behaviors.same();
-                  })
+              .onMessage(Locate.class, Actors.staying(m -> m.replyTo().tell(new Located(url, host))))
               .build();
         });
     system.systemActorOf(announcer, "estafette-management-announcer", Props.empty());
@@ -62,26 +58,18 @@ final class ManagementLocator {
     String own = host(system);
     Behavior<Message> reader =
         Behaviors.setup(context -> {
-          ActorRef<Receptionist.Listing> listing =
-              context.messageAdapter(Receptionist.Listing.class, Announcers::new);
-          context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listing));
+          Actors.followService(context, KEY, Announcers::new);
           return Behaviors.receive(Message.class)
               .onMessage(
                   Announcers.class,
                   m -> {
-                    Set<ActorRef<Message>> announcers = m.listing().getServiceInstances(KEY);
-                    if (announcers.isEmpty()) {
+                    if (m.all().isEmpty()) {
                       location.set(null);
                     }
-                    announcers.forEach(announcer -> announcer.tell(new Locate(context.getSelf())));
+                    m.all().forEach(announcer -> announcer.tell(new Locate(context.getSelf())));
                     return Behaviors.same();
                   })
-              .onMessage(
-                  Located.class,
-                  m -> {
-                    location.set(ManagedNode.Elsewhere.from(own, m.url(), m.host()));
-                    return Behaviors.same();
-                  })
+              .onMessage(Located.class, Actors.staying(m -> location.set(ManagedNode.Elsewhere.from(own, m.url(), m.host()))))
               .build();
         });
     system.systemActorOf(reader, "estafette-management-locator", Props.empty());

@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -106,22 +107,9 @@ public final class Node implements JoinedNode {
       context.spawn(LeaderGossip.create(), "gossip");
       roles.forEach(role -> role.spawn(context));
       return Behaviors.receive(Runnable.class)
-          .onAnyMessage(task -> {
-            task.run();
-            return Behaviors.same();
-          })
-          .onSignal(
-              Terminated.class,
-              actor -> {
-                roles.forEach(role -> role.terminated(actor));
-                return Behaviors.same();
-              })
-          .onSignal(
-              PostStop.class,
-              signal -> {
-                stopped.complete(null);
-                return Behaviors.same();
-              })
+          .onAnyMessage(Actors.staying(Runnable::run))
+.onSignal(Terminated.class, Actors.staying(actor -> roles.forEach(r -> r.terminated(actor))))
+.onSignal(PostStop.class, Actors.staying(_ -> stopped.complete(null)))
           .build();
     });
   }

@@ -1,4 +1,5 @@
 package org.estafette.actor.cluster;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -76,8 +77,7 @@ final class RouteService {
 
   static Behavior<Request> create(long run, RunConfig config, BufferRoom room, Gateway gateway) {
     Semaphore tasks = new Semaphore(MAX_TASKS);
-    return Behaviors.receive(Request.class)
-        .onAnyMessage(request -> {
+    return Actors.handling(request -> {
           if (tasks.tryAcquire()) {
             Thread.startVirtualThread(() -> {
               try {
@@ -93,9 +93,7 @@ final class RouteService {
               }
             });
           }
-          return Behaviors.same();
-        })
-        .build();
+          });
   }
 
   /**

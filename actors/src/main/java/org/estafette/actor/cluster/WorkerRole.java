@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class WorkerRole extends Role {
   static final String CLUSTER_ROLE = "worker";
 
-  private final Plan plan;
-  private final RunConfig own;
-  private final AddressSource source;
+  final Plan plan;
+  final RunConfig own;
+  final AddressSource source;
   private final boolean rejoins;
   private final CompletableFuture<RunResult> result = new CompletableFuture<>();
   private final CompletableFuture<ActorRef<NodeMessage>> actor = new CompletableFuture<>();
@@ -239,7 +239,7 @@ public final class WorkerRole extends Role {
   @Override
   void spawn(ActorContext<Runnable> guardian) {
     ActorRef<NodeMessage> joining =
-        guardian.spawn(JoiningActor.create(this, plan, own, source), "node");
+        guardian.spawn(JoiningActor.create(this), "node");
     actor.complete(joining);
     guardian.watch(joining);
     Dismissal.listen(guardian, plan.joined().dismissal()::complete);

@@ -31,12 +31,7 @@ public record Dismissal(boolean down) implements ControlMessage {
    * @param obey may be called repeatedly
    */
   public static void listen(ActorContext<?> guardian, Consumer<Dismissal> obey) {
-    guardian.spawn(
-        Behaviors.<Dismissal>receiveMessage(order -> {
-          obey.accept(order);
-          return Behaviors.same();
-        }),
-        ACTOR);
+    guardian.spawn(Actors.handling(obey), ACTOR);
   }
 
   /**

@@ -1,4 +1,5 @@
 package org.estafette.actor.gateway;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -199,11 +200,8 @@ final class RunProxy implements SocketLink.Side {
   }
 
   private Behavior<WorkerMessage> neighbour(int slot) {
-    return Behaviors.receiveMessage(message -> {
-      if (message instanceof WorkerMessage.NeighbourPull pull) {
-        link.tell(Envelope.of(new LinkMessage.ToNeighbour(slot, pull)));
-      }
-      return Behaviors.same();
+    return Actors.handling(message -> { if (message instanceof WorkerMessage.NeighbourPull pull) {
+        link.tell(Envelope.of(new LinkMessage.ToNeighbour(slot, pull))); }
     });
   }
 

@@ -1,4 +1,5 @@
 package org.estafette.actor.host;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -67,7 +68,7 @@ public final class Host {
   private Host(ActorSystem<?> system, TensorPort port, Setup setup, Listener listener) {
     this.actor =
         system.systemActorOf(
-            HostActor.create(port, setup, listener, ended),
+            Actors.<Object>withTimers((c, timers) -> new HostActor(c, timers, port, setup, listener, ended)),
             "host-" + NAMES.incrementAndGet(),
             Props.empty());
   }

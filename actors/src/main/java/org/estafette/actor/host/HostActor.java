@@ -55,13 +55,8 @@ final class HostActor extends AbstractBehavior<Object> {
 
   private record FaultOver(long id) {}
 
-  static Behavior<Object> create(
-      TensorPort port, Host.Setup setup, Host.Listener listener, CompletableFuture<String> ended) {
-    return Behaviors.setup(
-        c -> Behaviors.withTimers(t -> new HostActor(c, t, port, setup, listener, ended)));
-  }
 
-  private HostActor(
+  HostActor(
       ActorContext<Object> context,
       TimerScheduler<Object> timers,
       TensorPort port,

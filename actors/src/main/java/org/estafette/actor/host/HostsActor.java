@@ -1,4 +1,6 @@
 package org.estafette.actor.host;
+import akka.actor.typed.javadsl.ActorContext;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -14,37 +16,17 @@ final class HostsActor {
 
   private HostsActor() {}
 
-  static Behavior<Object> create(Hosts hosts) {
+  private static void announce(ActorContext<Object> context) {
+ActorRef<HostMessage.ToCoordinator> self = context.getSelf().narrow();
+context.getSystem().receptionist().tell(Receptionist.register(HostMessage.KEY, self));
+}
+
+static Behavior<Object> create(Hosts hosts) {
     return Behaviors.setup(context ->
         Behaviors.receive(Object.class)
-            .onMessage(
-                Announce.class,
-                m -> {
-                  ActorRef<HostMessage.ToCoordinator> self = context.getSelf().narrow();
-                  context
-                      .getSystem()
-                      .receptionist()
-                      .tell(Receptionist.register(HostMessage.KEY, self));
-                  return Behaviors.same();
-                })
-            .onMessage(
-                HostMessage.RegisterHost.class,
-                m -> {
-                  hosts.register(m, context::watch);
-                  return Behaviors.same();
-                })
-            .onMessage(
-                HostMessage.FromHost.class,
-                m -> {
-                  hosts.on(m);
-                  return Behaviors.same();
-                })
-            .onSignal(
-                Terminated.class,
-                s -> {
-                  hosts.stopped(s.getRef());
-                  return Behaviors.same();
-                })
-            .build());
+            .onMessage(Announce.class, Actors.staying(_ -> announce(context)))
+            .onMessage(HostMessage.RegisterHost.class, Actors.staying(m -> hosts.register(m, context::watch)))
+.onMessage(HostMessage.FromHost.class, Actors.staying(hosts::on))
+.onSignal(Terminated.class, Actors.staying(s -> hosts.stopped(s.getRef()))).build());
   }
 }

@@ -1,4 +1,5 @@
 package org.estafette.actor.server;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.typed.javadsl.ActorContext;
@@ -95,39 +96,23 @@ final class MemberMonitor {
       Predicate<Address> hadHost) {
     this.hadHost = hadHost;
     this.quick = quick;
-    Cluster cluster = Cluster.get(context.getSystem());
-    this.self = cluster.selfMember().address();
+    this.self = Cluster.get(context.getSystem()).selfMember().address();
     this.log = log;
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(ClusterEvent.MemberEvent.class, MemberMonitor::member),
-                ClusterEvent.MemberEvent.class));
-    cluster
-        .subscriptions()
-        .tell(
-            Subscribe.create(
-                context.messageAdapter(
-                    ClusterEvent.ReachabilityEvent.class,
-                    e ->
-                        new ServerMessage.Member(
-                            e.member(),
-                            e instanceof ClusterEvent.ReachableMember
-                                ? ServerMessage.MemberEvent.REACHABLE
-                                : ServerMessage.MemberEvent.UNREACHABLE)),
-                ClusterEvent.ReachabilityEvent.class));
+    Actors.followCluster(context, ClusterEvent.MemberEvent.class, e -> changed(e.member(), e));
+Actors.followCluster(context, ClusterEvent.ReachabilityEvent.class, e -> changed(e.member(), e));
   }
 
-  private static ServerMessage member(ClusterEvent.MemberEvent e) {
+  private static ServerMessage changed(Member member, ClusterEvent.ClusterDomainEvent e) {
     ServerMessage.MemberEvent what =
         switch (e) {
           case ClusterEvent.MemberUp up -> ServerMessage.MemberEvent.UP;
           case ClusterEvent.MemberLeft left -> ServerMessage.MemberEvent.LEAVING;
           case ClusterEvent.MemberRemoved removed -> ServerMessage.MemberEvent.REMOVED;
-          default -> ServerMessage.MemberEvent.OTHER;
+          case ClusterEvent.ReachableMember _ -> ServerMessage.MemberEvent.REACHABLE;
+case ClusterEvent.ReachabilityEvent _ -> ServerMessage.MemberEvent.UNREACHABLE;
+default -> ServerMessage.MemberEvent.OTHER;
         };
-    return new ServerMessage.Member(e.member(), what);
+    return new ServerMessage.Member(member, what);
   }
 
   void on(ServerMessage.Member m) {

@@ -1,4 +1,5 @@
 package org.estafette.actor.server;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -179,15 +180,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private @Nullable RuntimeException failure;
 
   public static Behavior<ServerMessage> create(Setup setup) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> {
+    return Actors.withTimers((context, timers) -> {
           try {
             return new RunActor(context, timers, setup);
           } catch (RuntimeException e) {
             setup.fail(e);
-            throw e;
-          }
-        }));
+            throw e; } });
   }
 
   private RunActor(

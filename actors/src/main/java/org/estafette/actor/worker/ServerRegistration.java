@@ -1,4 +1,5 @@
 package org.estafette.actor.worker;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
@@ -66,11 +67,7 @@ public final class ServerRegistration {
     this.port = port;
     this.facts = facts;
     this.role = role;
-    ActorRef<Receptionist.Listing> listing =
-        context.messageAdapter(
-            Receptionist.Listing.class,
-            l -> new WorkerMessage.Servers(l.getServiceInstances(ServerMessage.KEY)));
-    context.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, listing));
+    Actors.followService(context, ServerMessage.KEY, WorkerMessage.Servers::new);
   }
 
   public void onServers(WorkerMessage.Servers m) {

@@ -1,4 +1,5 @@
 package org.estafette.actor.worker;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -102,8 +103,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private double telemetryDue;
 
   static Behavior<WorkerMessage> create(WorkerSetup setup, int failuresBefore) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> new TrainingActor(context, timers, setup, failuresBefore)));
+    return Actors.withTimers((context, timers) -> new TrainingActor(context, timers, setup, failuresBefore));
   }
 
   private TrainingActor(

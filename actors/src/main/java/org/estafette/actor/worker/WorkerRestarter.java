@@ -1,4 +1,5 @@
 package org.estafette.actor.worker;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -38,12 +39,7 @@ final class WorkerRestarter {
   }
 
   static Behavior<WorkerMessage> create(WorkerSetup setup) {
-    return Behaviors.setup(c ->
-        Behaviors.withTimers(t -> {
-          WorkerRestarter restarter = new WorkerRestarter(c, t, setup);
-          restarter.begin();
-          return restarter.behavior();
-        }));
+    return Actors.withTimers((context, timers) -> new WorkerRestarter(context, timers, setup).start());
   }
 
   private void begin() {
@@ -53,14 +49,10 @@ final class WorkerRestarter {
     worker = next;
   }
 
-  private Behavior<WorkerMessage> behavior() {
+  private Behavior<WorkerMessage> start() {
+begin();
     return Behaviors.receive(WorkerMessage.class)
-        .onMessage(
-            WorkerMessage.Restart.class,
-            m -> {
-              begin();
-              return Behaviors.same();
-            })
+        .onMessage(WorkerMessage.Restart.class, Actors.staying(_ -> begin()))
         .onMessage(
             WorkerMessage.Stop.class,
             m -> {

@@ -1,4 +1,5 @@
 package org.estafette.actor.region;
+import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -48,10 +49,8 @@ public final class RegionActor extends AbstractBehavior<WorkerMessage> {
 
   /** Starts the server, which is neither watched nor replaced. */
   public static ActorRef<WorkerMessage> start(ActorContext<?> parent, RegionSetup setup) {
-    return parent.spawn(
-        Behaviors.<WorkerMessage>setup(
-            context -> Behaviors.withTimers(timers -> new RegionActor(context, timers, setup))),
-        setup.key());
+    Behavior<WorkerMessage> server = Actors.withTimers((context, timers) -> new RegionActor(context, timers, setup));
+return parent.spawn(server, setup.key());
   }
 
   private RegionActor(
