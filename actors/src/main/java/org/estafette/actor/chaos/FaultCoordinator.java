@@ -333,7 +333,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     RegisteredWorker worker = Objects.requireNonNull(targets.worker(k.who()));
     long id = tracker.began(now(), k);
     if (worker.guest() || !run.processes().kill(worker.key(), k.downtime())) {
-      worker.actor().tell(new WorkerMessage.Kill(id, k.downtime()));
+      worker.tell(new WorkerMessage.Kill(id, k.downtime()));
     }
   }
 
@@ -421,7 +421,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
 
   private void tell(RegisteredWorker worker, long id, Active a) {
     if (a.fault() instanceof Fault.KillDriver || a.left() > 0) {
-      worker.actor().tell(message(id, a));
+      worker.tell(message(id, a));
     }
   }
 

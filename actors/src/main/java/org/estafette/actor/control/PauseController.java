@@ -61,7 +61,7 @@ public final class PauseController {
     stillRunning.clear();
     for (RegisteredWorker e : workers) {
       stillRunning.add(e.id());
-      e.actor().tell(new WorkerMessage.Pause(pause));
+      e.tell(new WorkerMessage.Pause(pause));
     }
     timers.startSingleTimer(new ServerMessage.PauseOverdue(pause), TIMEOUT);
     answerIfAllPaused();
@@ -76,7 +76,7 @@ public final class PauseController {
     double pausedSeconds = pausable.resume();
     String text = Texts.format("resumed by %s after %.1f s", m.by(), pausedSeconds);
     log.event(Metric.RunKind.RESUMED, text);
-    workers.forEach(e -> e.actor().tell(new WorkerMessage.Resume(pause)));
+    workers.forEach(e -> e.tell(new WorkerMessage.Resume(pause)));
     m.reply().complete(new Reply.Done(text));
   }
 
@@ -89,7 +89,7 @@ public final class PauseController {
   /** Tells a worker that has just joined or sent something to pause if the run is paused. */
   public void tell(@Nullable RegisteredWorker worker) {
     if (paused() && worker != null) {
-      worker.actor().tell(new WorkerMessage.Pause(pause));
+      worker.tell(new WorkerMessage.Pause(pause));
     }
   }
 
@@ -101,7 +101,7 @@ public final class PauseController {
       stillRunning.remove(worker.id());
       answerIfAllPaused();
     } else if (!paused()) {
-      worker.actor().tell(new WorkerMessage.Resume(pause)); // It missed the first resume message.
+      worker.tell(new WorkerMessage.Resume(pause)); // It missed the first resume message.
     }
   }
 

@@ -45,7 +45,11 @@ public record RegisteredWorker(
     return numberInRun(key).isPresent();
   }
 
-  public boolean guest() {
+  public void tell(WorkerMessage message) {
+actor.tell(message);
+}
+
+public boolean guest() {
     return endpoint.guest() != 0;
   }
 

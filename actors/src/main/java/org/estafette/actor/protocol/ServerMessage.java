@@ -1,4 +1,5 @@
 package org.estafette.actor.protocol;
+import org.estafette.algorithm.model.Score;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
@@ -179,8 +180,11 @@ public sealed interface ServerMessage {
       long version,
       double secondsPerStep,
       long diverged,
-      Pull.@Nullable Offer offer)
-      implements ServerMessage, ControlMessage {}
+      Pull.@Nullable Offer offer) implements ServerMessage, ControlMessage {
+public Header header() {
+return new Header(run, PeerId.worker(slot), incarnation, sequence, generation, version, diverged);
+}
+}
 
   /** {@link org.estafette.algorithm.KeyMessage} from a worker. */
   record Keys(
@@ -192,8 +196,11 @@ public sealed interface ServerMessage {
       long version,
       long round,
       String topic,
-      Map<Integer, byte[]> values)
-      implements ServerMessage, ControlMessage {}
+      Map<Integer, byte[]> values) implements ServerMessage, ControlMessage {
+public Header header() {
+return new Header(run, PeerId.worker(slot), incarnation, sequence, generation, version, round);
+}
+}
 
   /** What becomes of a worker's process that has failed. */
   enum ProcessEnd {
@@ -276,8 +283,12 @@ public sealed interface ServerMessage {
       String detail)
       implements ServerMessage, ControlMessage {
     public NeighbourRefused {
-      detail = PlainText.line(detail, PlainText.REASON);
-    }
+      detail = PlainText.line(detail, PlainText.REASON); }
+
+/** The header of the refused message. */
+public Header header(long run) {
+return new Header(run, new PeerId(sender), senderIncarnation, sequence, generation, version, round);
+}
   }
 
   /** A worker without a server has new neighbours. */
@@ -348,9 +359,15 @@ public sealed interface ServerMessage {
       @Nullable Scored scored)
       implements ServerMessage, ControlMessage {
 
-    public static Evaluated failed(int slot, int incarnation, long id, String why) {
-      return new Evaluated(slot, incarnation, id, false, Double.NaN, Double.NaN, why, null);
-    }
+    public static Evaluated of(int slot, int incarnation, long id, @Nullable Score score, String failure, @Nullable Scored scored) {
+double loss = score == null ? Double.NaN : score.loss();
+double accuracy = score == null ? Double.NaN : score.accuracy();
+return new Evaluated(slot, incarnation, id, score != null, loss, accuracy, failure, scored);
+}
+
+public static Evaluated failed(int slot, int incarnation, long id, String why) {
+return of(slot, incarnation, id, null, why, null);
+}
   }
 
   /**

@@ -1,4 +1,5 @@
 package org.estafette.actor.protocol;
+import org.estafette.algorithm.PeerId;
 
 import akka.actor.typed.ActorRef;
 import java.util.List;
@@ -122,8 +123,11 @@ public sealed interface WorkerMessage {
       long generation,
       long version,
       long round,
-      double secondsPerStep)
-      implements WorkerMessage, ControlMessage {}
+      double secondsPerStep) implements WorkerMessage, ControlMessage {
+public Header header() {
+return new Header(run, PeerId.worker(slot), incarnation, sequence, generation, version, round);
+}
+}
 
   /**
    * The run actor asks for the worker's parameters.

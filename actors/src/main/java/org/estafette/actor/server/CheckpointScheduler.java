@@ -63,18 +63,15 @@ final class CheckpointScheduler {
   CheckpointScheduler(
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
-      StateCheckpoints checkpoints,
-      ModelStates model,
-      RunMonitor monitor,
-      EventLog log,
+      RunActor.Setup setup, ModelStates model,
       LiveConfig config,
       Executor io) {
     this.context = context;
     this.timers = timers;
-    this.checkpoints = checkpoints;
+    this.checkpoints = setup.checkpoints();
     this.model = model;
-    this.monitor = monitor;
-    this.log = log;
+    this.monitor = setup.monitor();
+    this.log = setup.log();
     this.config = config;
     this.io = io;
     this.savedVersion = monitor.now().version();

@@ -55,6 +55,6 @@ final class DirectMembers {
     Map<Integer, Endpoint> endpoints =
         members.stream()
             .collect(Collectors.toMap(member -> member.id().slot(), RegisteredWorker::endpoint));
-    members.forEach(member -> member.actor().tell(new WorkerMessage.Members(endpoints)));
+    members.forEach(member -> member.tell(new WorkerMessage.Members(endpoints)));
   }
 }

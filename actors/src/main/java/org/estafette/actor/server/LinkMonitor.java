@@ -90,9 +90,7 @@ final class LinkMonitor {
 
   private void ping(
       RegisteredWorker worker, String whyUnused, @Nullable String padding, long roundToEnd) {
-    worker
-        .actor()
-        .tell(
+    worker.tell(
             new WorkerMessage.Ping(
                 nanos.getAsLong(), whyUnused.isEmpty() ? null : whyUnused, padding, roundToEnd));
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It tracks the round that each worker has reached, because synchronous workers must all answer
  * after the same round.
  */
-final class MeanGatherer implements AutoCloseable {
+final class MeanGatherer  {
   static final String TIMER = "gather";
 
   /** When the workers are to send their parameters. */
@@ -53,13 +53,10 @@ final class MeanGatherer implements AutoCloseable {
    * @param gathered receives the answers to a request once they are complete or overdue
    */
   MeanGatherer(
-      ActorContext<ServerMessage> context,
-      PausableTimers<ServerMessage> pausable,
-      WorkerRegistry workers,
-      Consumer<ParameterCollection> gathered) {
-    this.context = context;
-    this.pausable = pausable;
-    this.workers = workers;
+      ModelSource.Setup source, Consumer<ParameterCollection> gathered) {
+    this.context = source.context();
+    this.pausable = source.pausable();
+    this.workers = source.workers();
     this.gathered = gathered;
   }
 
@@ -103,7 +100,7 @@ final class MeanGatherer implements AutoCloseable {
     for (RegisteredWorker w : asked) {
       long reached = rounds.getOrDefault(w.id().slot(), latest);
       long round = atOnce ? 0 : Math.min(common, reached + 2);
-      w.actor().tell(new WorkerMessage.ParametersWanted(request.id(), round));
+      w.tell(new WorkerMessage.ParametersWanted(request.id(), round));
     }
     // A worker answers up to two rounds later, and a round of a large model takes minutes.
     double seconds = timeout.toNanos() / 1e9 + (atOnce ? 0 : 3 * longestRound);
@@ -180,10 +177,4 @@ final class MeanGatherer implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() {
-    if (collection != null) {
-      collection.close();
-    }
-  }
 }

@@ -1,4 +1,5 @@
 package org.estafette.actor.server;
+import org.estafette.training.exchange.DecentralizedExchange;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,10 +83,10 @@ final class MeanModel implements ModelSource {
     this.pausable = source.pausable();
     this.setup = source.actor();
     this.config = setup.config();
-    this.monitor = setup.log().monitor();
+    this.monitor = setup.monitor();
     this.workers = source.workers();
     this.run = source.run();
-    this.gatherer = new MeanGatherer(source.context(), pausable, workers, this::takeMean);
+    this.gatherer = new MeanGatherer(source, this::takeMean);
     this.driver = new PeerDriver(source, this::backAtMean);
     this.peers = driver.group;
     this.ledger = driver.ledger;
@@ -117,7 +118,7 @@ final class MeanModel implements ModelSource {
       gatherer.dropUnlessImmediate();
     }
     // The ledger releases the leaving workers whose work is safe. Any others need a new mean.
-    if (!gatherer.isPending() && ledger.settle(pausable.paused(), now())) {
+    if (!gatherer.isPending() && ledger.settle(pausable.paused(), setup.now())) {
       handingIn = true;
       gather(When.AT_ONCE);
     }
@@ -248,12 +249,12 @@ final class MeanModel implements ModelSource {
       // A script that is out of data may leave at once, because it has handed in its work.
       workers.waiting().all().stream()
           .filter(w -> w.id().equals(worker) && w.incarnation() == m.incarnation())
-          .forEach(w -> w.actor().tell(new WorkerMessage.MayLeave()));
+          .forEach(w -> w.tell(new WorkerMessage.MayLeave()));
       return;
     }
     if (ending == null) {
       gatherer.dropUnlessImmediate();
-      ledger.leaving(worker, m.idle(), now());
+      ledger.leaving(worker, m.idle(), setup.now());
     } else if (ended()) {
       driver.release(worker);
     } else {
@@ -336,7 +337,7 @@ final class MeanModel implements ModelSource {
     ParameterMean.Result result = from.result();
     answered = result != null;
     if (result != null) {
-      monitor.consensus(now(), result.consensus());
+      monitor.consensus(setup.now(), result.consensus());
       monitor.gaps().inMean(progress);
       setMean(result.mean());
       if (handingIn && ending == null) {
@@ -350,14 +351,14 @@ final class MeanModel implements ModelSource {
   }
 
   private void endWith(PeerProgress progress, RunEnd end) {
-    monitor.goBackToMean(now(), progress, setup.parts().peers().batches(progress));
+    monitor.goBackToMean(setup.now(), progress, setup.parts().peers().batches(progress));
     if (setup.parts().engine().scores()) {
       workers.dismiss(end.reason());
     }
     leavingAtEnd.forEach(driver::release);
     if (end instanceof RunEnd.Finished) {
       monitor.decided(
-          now(), new Decision.Finished(progress.rounds(), progress.steps(), progress.tokens()));
+          setup.now(), new Decision.Finished(progress.rounds(), progress.steps(), progress.tokens()));
     }
   }
 
@@ -373,16 +374,8 @@ final class MeanModel implements ModelSource {
       mean.close();
     }
     mean = parameters;
-    state =
-        setup
-            .parts()
-            .peers()
-            .state(
-                parameters.vector(),
-                ledger.inMean(),
-                ledger.coordinator().length(),
-                peers.generation(),
-                workers.incarnations());
+    DecentralizedExchange exchange = setup.parts().peers();
+state = exchange.state(parameters.vector(), ledger.inMean(), ledger.coordinator().length(), peers.generation(), workers.incarnations());
   }
 
   @Override
@@ -403,7 +396,7 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    ledger.resize(setup.budget().steps(tokens), now());
+    ledger.resize(setup.budget().steps(tokens), setup.now());
   }
 
   @Override
@@ -455,13 +448,10 @@ final class MeanModel implements ModelSource {
 
   @Override
   public void close() {
-    gatherer.close();
+    gatherer.drop();
     if (mean != null) {
       mean.close();
     }
   }
 
-  private double now() {
-    return setup.log().clock().getAsDouble();
-  }
 }

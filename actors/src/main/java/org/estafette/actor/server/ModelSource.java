@@ -1,4 +1,5 @@
 package org.estafette.actor.server;
+import org.estafette.actor.control.RegisteredWorker;
 
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -17,7 +18,13 @@ import org.estafette.training.monitor.RunControl.Reply;
 public interface ModelSource
     extends ModelWorkers, ModelLinks, ModelSteps, ModelStates, AutoCloseable {
   /** What a source needs of the run's actor. */
-  interface Run extends Admissions {
+  interface Run {
+/** Handles a worker's registration again. */
+void register(ServerMessage.Register registration);
+
+/** Takes a worker out of the run for now. */
+void sendAway(RegisteredWorker worker, String why);
+
 
     /** Whether a checkpoint is being written. */
     boolean saving();

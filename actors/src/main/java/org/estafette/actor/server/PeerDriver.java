@@ -56,7 +56,7 @@ final class PeerDriver {
    */
   PeerDriver(ModelSource.Setup source, Runnable backAtMean) {
     this.setup = source.actor();
-    this.monitor = setup.log().monitor();
+    this.monitor = setup.monitor();
     this.workers = source.workers();
     this.run = source.run();
     this.backAtMean = backAtMean;
@@ -66,14 +66,14 @@ final class PeerDriver {
     this.notes =
         new PeerNotes(
             setup.config(),
-            text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.ADVICE.text(text)));
+            text -> monitor.event(setup.now(), Metric.RunKind.NOTE, EventTopic.ADVICE.text(text)));
     this.group = new PeerGroup(source, notes, ledger, membership);
     this.mostSteps = setup.config().localSteps().count();
   }
 
   /** Call this every few seconds while the run trains. */
   void tick() {
-    ledger.tick(now());
+    ledger.tick(setup.now());
     // A worker that is left out is told so again, because the message may have been lost.
     workers.all().stream()
         .filter(w -> membership.isLeftOut(w.id()))
@@ -86,20 +86,20 @@ final class PeerDriver {
   }
 
   void release(PeerId worker) {
-    tell(worker, new WorkerMessage.MayLeave());
+    workers.tell(worker, new WorkerMessage.MayLeave());
   }
 
   /** Tells a script with a fixed share of the batches that it can stop taking empty rounds. */
   void excuse(PeerId id) {
     RegisteredWorker worker = workers.find(id);
     if (worker != null && !setup.parts().feed().queued()) {
-      worker.actor().tell(new WorkerMessage.Excused(worker.incarnation()));
+      worker.tell(new WorkerMessage.Excused(worker.incarnation()));
     }
   }
 
   void left(RegisteredWorker worker, boolean orderly) {
     group.left(worker);
-    membership.left(worker.id(), orderly, now());
+    membership.left(worker.id(), orderly, setup.now());
   }
 
   /** Has the workers that need the last mean register again. */
@@ -107,7 +107,7 @@ final class PeerDriver {
     while (!rejoining.isEmpty()) {
       RegisteredWorker worker = rejoining.remove();
       run.sendAway(worker, "it joins again, to go on from the workers' mean");
-      worker.actor().tell(new WorkerMessage.RegisterAgain());
+      worker.tell(new WorkerMessage.RegisterAgain());
     }
   }
 
@@ -119,7 +119,7 @@ final class PeerDriver {
   /** Offers a round to the membership; returns whether it counts. */
   boolean count(ServerMessage.Mixed m) {
     monitor.superseded(m.superseded());
-    if (!membership.finished(round(m), m.receipt(), now())) {
+    if (!membership.finished(round(m), m.receipt(), setup.now())) {
       return false;
     }
     notes.round(PeerId.worker(m.slot()), m.receipt());
@@ -132,7 +132,7 @@ final class PeerDriver {
    */
   boolean countLate(ServerMessage.Mixed m) {
     monitor.superseded(m.superseded());
-    return ledger.finished(round(m), m.receipt(), now());
+    return ledger.finished(round(m), m.receipt(), setup.now());
   }
 
   private static Decision.Mixed round(ServerMessage.Mixed m) {
@@ -171,15 +171,7 @@ final class PeerDriver {
     if ((from == null || from.guest()) && m.sender() != m.slot() && m.reason().badTraining()) {
       return; // A run ends if all workers diverge, and a guest may say that only of itself.
     }
-    Header h =
-        new Header(
-            setup.start().run(),
-            new PeerId(m.sender()),
-            m.senderIncarnation(),
-            m.sequence(),
-            m.generation(),
-            m.version(),
-            m.round());
+    Header h = m.header(setup.start().run());
     decided(new Decision.Refused(h, m.reason(), m.detail() + "; at " + PeerId.worker(m.slot())));
   }
 
@@ -190,13 +182,8 @@ final class PeerDriver {
       List<PeerId> neighbours =
           m.neighbours().stream().filter(slot -> slot >= 0).map(PeerId::worker).toList();
       if (m.generation() == group.generation()) {
-        setup
-            .log()
-            .live()
-            .exchanges(
-                worker.toString(),
-                neighbours.stream().map(PeerId::toString).toList(),
-                m.generation());
+        List<String> names = neighbours.stream().map(PeerId::toString).toList();
+setup.live().exchanges(worker.toString(), names, m.generation());
       }
       decided(new Decision.Rewired(worker, m.generation(), neighbours));
     }
@@ -214,29 +201,20 @@ final class PeerDriver {
     return setup.parts().feed().queued() ? Optional.of(new OfScripts()) : Optional.empty();
   }
 
-  private void tell(PeerId worker, WorkerMessage message) {
-    RegisteredWorker to = workers.find(worker);
-    if (to != null) {
-      to.actor().tell(message);
-    }
-  }
 
   private static void tellLeftOut(RegisteredWorker worker) {
-    worker.actor().tell(new WorkerMessage.LeftOut(worker.incarnation()));
+    worker.tell(new WorkerMessage.LeftOut(worker.incarnation()));
   }
 
   private void decided(Decision decision) {
-    monitor.decided(now(), decision);
+    monitor.decided(setup.now(), decision);
   }
 
-  private double now() {
-    return setup.log().clock().getAsDouble();
-  }
 
   private final class OfScripts implements LoopLedger {
     @Override
     public void open(Loop loop) {
-      ledger.open(loop, now());
+      ledger.open(loop, setup.now());
     }
 
     @Override
@@ -267,14 +245,8 @@ final class PeerDriver {
     @Override
     public void pace(PeerId id, RoundPace pace) {
       mostSteps = Math.max(mostSteps, pace.steps());
-      tell(
-          id,
-          new WorkerMessage.SetPace(
-              pace.steps(),
-              pace.length(),
-              pace.stride(),
-              ledger.coordinator().position(),
-              pace.share()));
+      long reached = ledger.coordinator().position();
+workers.tell(id, new WorkerMessage.SetPace(pace.steps(), pace.length(), pace.stride(), reached, pace.share()));
     }
 
     @Override
@@ -291,7 +263,7 @@ final class PeerDriver {
     public void assign(PeerId worker, List<AssignedRound> assigned, boolean reminder) {
       RegisteredWorker to = workers.find(worker);
       if (to != null) {
-        to.actor().tell(new WorkerMessage.Assign(to.incarnation(), assigned, reminder));
+        to.tell(new WorkerMessage.Assign(to.incarnation(), assigned, reminder));
       }
     }
 
@@ -308,7 +280,7 @@ final class PeerDriver {
     @Override
     public void goBack(PeerProgress to, List<PeerId> joining) {
       backAtMean.run();
-      if (monitor.goBackToMean(now(), to, setup.parts().peers().batches(to))) {
+      if (monitor.goBackToMean(setup.now(), to, setup.parts().peers().batches(to))) {
         run.wentBack();
       }
       joining.stream().map(workers::find).filter(Objects::nonNull).forEach(rejoining::add);

@@ -1,4 +1,5 @@
 package org.estafette.actor.server;
+import java.util.function.Consumer;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
@@ -46,17 +47,12 @@ final class PeerGroup {
   private final ActorContext<ServerMessage> context;
   private final TimerScheduler<ServerMessage> timers;
   private final PausableTimers<ServerMessage> pausable;
-  private final long run;
-  private final TensorPort port;
-  private final DoubleSupplier clock;
+  private final RunActor.Setup setup;
   private final RunConfig config;
-  private final RunMonitor monitor;
-  private final LiveRun live;
   private final PeerNotes notes;
   private final WorkerRegistry workers;
   private final PeerLedger ledger;
   private final PeerMembership membership;
-  private final DecentralizedExchange exchange;
   private final Map<Integer, WorkerMessage.PeerRegistered> welcomes = new HashMap<>();
   private final Map<Address, List<ActorRef<WorkerMessage>>> unreachable = new HashMap<>();
 
@@ -71,18 +67,12 @@ final class PeerGroup {
 
   PeerGroup(
       ModelSource.Setup source, PeerNotes notes, PeerLedger ledger, PeerMembership membership) {
-    RunActor.Setup setup = source.actor();
+    this.setup = source.actor();
     this.context = source.context();
     this.timers = source.timers();
     this.pausable = source.pausable();
     this.workers = source.workers();
-    this.run = setup.start().run();
-    this.port = setup.port();
-    this.clock = setup.log().clock();
     this.config = setup.config();
-    this.monitor = setup.log().monitor();
-    this.live = setup.log().live();
-    this.exchange = setup.parts().peers();
     this.notes = notes;
     this.ledger = ledger;
     this.membership = membership;
@@ -144,7 +134,7 @@ final class PeerGroup {
 
   private void enter(Collection<RegisteredWorker> joined) {
     membership.enter(
-        joined.stream().map(RegisteredWorker::id).toList(), this::hasModel, clock.getAsDouble());
+        joined.stream().map(RegisteredWorker::id).toList(), this::hasModel, setup.now());
   }
 
   private boolean hasModel(PeerId worker) {
@@ -164,18 +154,18 @@ final class PeerGroup {
       answer = firstWelcome(worker, mean != null);
       welcomes.put(worker.id().slot(), answer);
     }
-    worker.actor().tell(answer);
+    worker.tell(answer);
     if (answer.first() == WorkerMessage.First.SENT && mean != null) {
       send(mean, worker);
     }
     if (again && started) {
-      worker.actor().tell(liveWorkers());
+      worker.tell(liveWorkers());
     }
   }
 
   private WorkerMessage.PeerRegistered firstWelcome(RegisteredWorker worker, boolean hasMean) {
     if (!ledger.hasHolder()) {
-      stepsBefore = exchange.stepsBefore(ledger.inMean());
+      stepsBefore = setup.parts().peers().stepsBefore(ledger.inMean());
     }
     WorkerMessage.First parameters =
         ledger.hasHolder()
@@ -184,23 +174,17 @@ final class PeerGroup {
     return new WorkerMessage.PeerRegistered(
         worker.id().slot(),
         worker.incarnation(),
-        port.endpoint(),
+        setup.port().endpoint(),
         stepsBefore,
         parameters,
-        exchange.longestStep());
+        setup.parts().peers().longestStep());
   }
 
   private void send(Lease mean, RegisteredWorker worker) {
-    Header h = new Header(run, PeerId.SERVER, 1, ++sequence, generation, 0, 0);
-    port.send(
-        worker.endpoint(),
-        worker.id(),
-        new GlobalModel(h, mean.retain(), 0, new Outcome.Welcome(), null),
-        why ->
-            context
-                .getSystem()
-                .log()
-                .warn("initial parameters for {} not sent: {}", worker.id(), why));
+    Header h = new Header(setup.start().run(), PeerId.SERVER, 1, ++sequence, generation, 0, 0);
+    GlobalModel model = new GlobalModel(h, mean.retain(), 0, new Outcome.Welcome(), null);
+Consumer<String> failed = why -> context.getSystem().log().warn("initial parameters for {} not sent: {}", worker.id(), why);
+setup.port().send(worker.endpoint(), worker.id(), model, failed);
   }
 
   void joined(RegisteredWorker worker) {
@@ -228,26 +212,21 @@ final class PeerGroup {
   }
 
   private void record(Decision decision) {
-    monitor.decided(clock.getAsDouble(), decision);
+    setup.monitor().decided(setup.now(), decision);
     context.getLog().info("{}", decision);
   }
 
   /** Announces a new graph. */
   void publish(boolean lost) {
     generation++;
-    monitor.graph(clock.getAsDouble(), generation, lost);
+    setup.monitor().graph(setup.now(), generation, lost);
     WorkerMessage.LiveWorkers present = liveWorkers();
-    live.graph(
+    setup.live().graph(
         notes.graphOf(present.live().stream().map(a -> PeerId.worker(a.slot())).toList()),
         generation);
     workers.tellAll(present);
-    context
-        .getLog()
-        .info(
-            "epoch {}: {} workers{}",
-            generation,
-            workers.all().size(),
-            lost ? ", the graph is repaired" : "");
+    String repaired = lost ? ", the graph is repaired" : "";
+context.getLog().info("epoch {}: {} workers{}", generation, workers.all().size(), repaired);
   }
 
   private WorkerMessage.LiveWorkers liveWorkers() {

@@ -1,4 +1,8 @@
 package org.estafette.actor.server;
+import org.estafette.algorithm.train.Scorer;
+import org.estafette.algorithm.Update;
+import org.estafette.training.monitor.LiveRun;
+import java.util.function.Supplier;
 import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.Behavior;
@@ -114,7 +118,24 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return parts.model();
     }
 
-    public StepBudget budget() {
+    long parameters() {
+return model().layout().length();
+}
+
+public RunMonitor monitor() {
+return log.monitor();
+}
+
+public LiveRun live() {
+return log.live();
+}
+
+/** The seconds on the run's clock. */
+public double now() {
+return log.clock().getAsDouble();
+}
+
+public StepBudget budget() {
       return parts.budget();
     }
 
@@ -140,7 +161,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
   }
 
-  private final Setup setup;
+  /** The parts of the actor, for those that work with most of the others. */
+record Components(ActorContext<ServerMessage> context, Setup setup, LiveConfig config, ModelSource model, WorkerRegistry workers, PauseController pauses, StartGate gate, LinkMonitor links, SlowLines slowLines, WorkerRequests requests, @Nullable ScoringNodes scoring, ValidationScheduler validations, CheckpointScheduler checkpoints, ScriptEndings scripts) {}
+
+private final Setup setup;
   private final RunMonitor monitor;
   private final EventLog log;
   private final LiveConfig config;
@@ -196,7 +220,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     setup
         .hosts()
         .begin(context, setup.start().generation(), new HostEvents(setup, context.getSelf()));
-    this.monitor = setup.log().monitor();
+    this.monitor = setup.monitor();
     this.log = setup.log();
     this.config = new LiveConfig(setup.config(), setup.start().origin(), log);
     PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, log.clock());
@@ -223,13 +247,13 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         new LinkMonitor(
             monitor.machines(),
             log.live(),
-            new LineProbes(setup.parts().model().layout().length()),
+            new LineProbes(setup.parameters()),
             System::nanoTime);
     this.unused = new UnusedWorkers(monitor);
     Consumer<String> linkNotes = text -> log.event(Metric.RunKind.NOTE, EventTopic.LINK.text(text));
     LineAdvice advice =
         new LineAdvice(
-            setup.parts().model().layout().length(),
+            setup.parameters(),
             !withoutServer,
             id -> Optional.ofNullable(workers.find(id)).filter(RegisteredWorker::guest).isPresent(),
             linkNotes);
@@ -242,21 +266,17 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             .orElseGet(() ->
                 switch (setup.parts().exchange()) {
                   case DecentralizedExchange _ -> new MeanModel(forSource);
-                  case CentralExchange _ -> new ServerDriver(context, pausable, setup, workers);
+                  case CentralExchange _ -> new ServerDriver(forSource);
                 });
     this.lines = new LineReview(model, links, workers, advice);
-    this.slowLines = new SlowLines(setup.config(), setup.model().layout().length(), model, links);
-    Executor io =
-        context
-            .getSystem()
-            .dispatchers()
-            .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
+    this.slowLines = new SlowLines(setup.config(), setup.parameters(), model, links);
+    DispatcherSelector forIo = DispatcherSelector.fromConfig("estafette-io-dispatcher");
+Executor io = context.getSystem().dispatchers().lookup(forIo);
     TensorPort port = setup.port();
     this.requests = new WorkerRequests(context, setup);
     this.scoring =
         setup.parts().nodesValidate()
-            ? new ScoringNodes(
-                context.getSelf(), requests, slowLines, log, setup.servesData().getAsBoolean())
+            ? new ScoringNodes(context.getSelf(), setup, requests, slowLines)
             : null;
     Executor self = call -> context.getSelf().tell(new ServerMessage.ScorerCall(call));
     this.answers =
@@ -270,11 +290,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
                     self,
                     (worker, why) -> members().setAside(worker, why)));
     this.validations =
-        new ValidationScheduler(
-            context, model, monitor, log.clock(), config, evaluator(io), slowLines);
+        new ValidationScheduler(context, log, model, config, evaluator(io), slowLines);
     this.checkpoints =
-        new CheckpointScheduler(
-            context, timers, setup.checkpoints(), model, monitor, log, config, io);
+        new CheckpointScheduler(context, timers, setup, model, config, io);
     this.loops =
         new ScriptLoops(
             monitor,
@@ -300,14 +318,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (model.loops().isPresent()) {
       monitor.follow(dividing);
     }
-    this.sink =
-        new UpdateSink(u ->
-            context
-                .getSelf()
-                .tell(
-                    u instanceof DirectShare share
-                        ? new ServerMessage.DirectArrived(share)
-                        : new ServerMessage.Deliver(u)));
+    this.sink = new UpdateSink(update -> context.getSelf().tell(arrival(update)));
     port.register(PeerId.SERVER, sink);
     if (model instanceof ServerDriver) {
       port.register(TensorPort.directOf(PeerId.SERVER), sink);
@@ -323,34 +334,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             monitor.gaps(),
             setup.config().workers().awaitNodes(),
             setup.config().network().gateway().awaitsMachines());
-    this.ending =
-        new RunEnding(
-            context,
-            setup,
-            model,
-            workers,
-            pauses,
-            links,
-            slowLines,
-            scoring,
-            validations,
-            checkpoints,
-            length,
-            scripts);
-    this.members =
-        new RunMembers(
-            context, setup, model, workers, nodes, pauses, gate, links, slowLines, requests,
-            scoring, answers, scripts, ending);
-    this.commands =
-        new RunCommands(
-            setup, config, model, workers, pauses, validations, checkpoints, loops, ending);
+    Components all = new Components(context, setup, config, model, workers, pauses, gate, links, slowLines, requests, scoring, validations, checkpoints, scripts);
+this.ending = new RunEnding(all, length);
+this.members = new RunMembers(all, nodes, answers, ending);
+this.commands = new RunCommands(all, loops, ending);
     this.telemetry = new WorkerTelemetry(setup, workers, nodes, answers);
-    this.waits =
-        new RunWaits(
-            new RunWaits.Parts(workers, model, pauses, gate, scripts, requests, checkpoints),
-            log,
-            setup.config().network().gateway().machines(),
-            System::nanoTime);
+    this.waits = new RunWaits(all);
     checkpoints.startInterval();
     setup.faults().serving(context.getSelf()::tell);
     runDueWork();
@@ -367,25 +356,22 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     return members;
   }
 
-  private ModelEvaluator evaluator(Executor io) {
-    RunParts parts = setup.parts();
-    if (scoring != null) {
-      NodeScorer scorer = new NodeScorer(scoring, parts, scoring.servesData());
-      return new Evaluator(
-          Validator.of(parts, () -> scorer, setup.checkpoints(), true, monitor.activity()::set),
-          scorer::runValidation);
-    }
-    return parts.engine().scores()
-        ? new Evaluator(
-            Validator.of(
-                parts,
-                parts.engine()::newScorer,
-                setup.checkpoints(),
-                true,
-                monitor.activity()::set),
-            io)
-        : new WorkerEvaluator(setup, requests, workers, slowLines, io);
-  }
+  private static ServerMessage arrival(Update update) {
+return update instanceof DirectShare share ? new ServerMessage.DirectArrived(share) : new ServerMessage.Deliver(update);
+}
+
+private ModelEvaluator evaluator(Executor io) {
+RunParts parts = setup.parts();
+if (scoring != null) {
+NodeScorer scorer = new NodeScorer(scoring, parts, scoring.servesData());
+return new Evaluator(validator(() -> scorer), scorer::runValidation);
+}
+return parts.engine().scores() ? new Evaluator(validator(parts.engine()::newScorer), io) : new WorkerEvaluator(setup, requests, workers, slowLines, io);
+}
+
+private Validator validator(Supplier<Scorer> scorers) {
+return Validator.of(setup.parts(), scorers, setup.checkpoints(), true, monitor.activity()::set);
+}
 
   @Override
   public Receive<ServerMessage> createReceive() {
@@ -405,7 +391,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         // Only the run's own workers end. Those of other machines wait for the run to be resumed.
         workers.all().stream()
             .filter(w -> RegisteredWorker.startedByRun(w.key()))
-            .forEach(w -> w.actor().tell(new WorkerMessage.RunOver("a reward has failed")));
+            .forEach(w -> w.tell(new WorkerMessage.RunOver("a reward has failed")));
         return Behaviors.stopped(); // Akka would print the user's traceback once more.
       }
       throw e;
@@ -445,10 +431,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.NodeFailed m -> members.failed(m);
       case ServerMessage.MachinesJoined m -> gate.machinesJoined();
       case ServerMessage.PingDue m -> {
-        reviewLines();
+        lines.review(setup.now(), ending.hasBegun() ? ExchangeTimes.NONE : model.exchangeTimes());
         model.tick();
         if (!ending.hasBegun()) {
-          unused.update(log.clock().getAsDouble(), workers.all(), model::whyUnused);
+          unused.update(setup.now(),  workers.all(), model::whyUnused);
           waits.whileTraining();
           members.dismissOverdueGuests();
           dividing.due(loops::couldDivide).ifPresent(this::note);
@@ -471,7 +457,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.CheckpointDue m -> checkpoints.intervalOver();
       case ServerMessage.CheckpointDone m -> checkpoints.done(m);
       case ServerMessage.FaultReport m -> setup.faults().reported(m);
-      case ServerMessage.FaultOccurred m -> monitor.fault(log.clock().getAsDouble(), m.event());
+      case ServerMessage.FaultOccurred m -> monitor.fault(setup.now(),  m.event());
       case ServerMessage.FreezeServer m -> setup.faults().freeze(m.seconds());
       case ServerMessage.CrashServer m -> setup.faults().crash();
       case ServerMessage.MailboxFailed m -> throw m.cause();
@@ -532,7 +518,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private void validateAndSave() {
     boolean save = checkpoints.due() && model.atRest();
     boolean validate = validations.due();
-    if (PortPlan.large(setup.model().layout().length() * Float.BYTES)) {
+    if (PortPlan.large(setup.parameters() * Float.BYTES)) {
       // Each keeps a version of the model in memory, so they begin together or take turns.
       save &=
           !validations.inProgress()
@@ -549,10 +535,6 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
   }
 
-  private void reviewLines() {
-    ExchangeTimes times = !ending.hasBegun() ? model.exchangeTimes() : ExchangeTimes.NONE;
-    lines.review(log.clock().getAsDouble(), times);
-  }
 
   private long tokensThatEnd() {
     return setup.budget().measuresTokens() && !loops.unlimited()

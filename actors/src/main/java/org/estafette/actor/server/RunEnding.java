@@ -23,18 +23,9 @@ import org.jspecify.annotations.Nullable;
  * and completes the result. Used by the actor's thread.
  */
 final class RunEnding {
-  private final ActorContext<ServerMessage> context;
-  private final RunActor.Setup setup;
-  private final ModelSource model;
-  private final WorkerRegistry workers;
-  private final PauseController pauses;
-  private final LinkMonitor links;
-  private final SlowLines slowLines;
+  private final RunActor.Components run;
   private final @Nullable ScoringNodes scoring;
-  private final ValidationScheduler validations;
-  private final CheckpointScheduler checkpoints;
   private final ScriptLength length;
-  private final ScriptEndings scripts;
   private final RunMonitor monitor;
   private final EventLog log;
 
@@ -50,34 +41,13 @@ final class RunEnding {
   private boolean dismissed;
   private boolean over;
 
-  RunEnding(
-      ActorContext<ServerMessage> context,
-      RunActor.Setup setup,
-      ModelSource model,
-      WorkerRegistry workers,
-      PauseController pauses,
-      LinkMonitor links,
-      SlowLines slowLines,
-      @Nullable ScoringNodes scoring,
-      ValidationScheduler validations,
-      CheckpointScheduler checkpoints,
-      ScriptLength length,
-      ScriptEndings scripts) {
-    this.context = context;
-    this.setup = setup;
-    this.model = model;
-    this.workers = workers;
-    this.pauses = pauses;
-    this.links = links;
-    this.slowLines = slowLines;
-    this.scoring = scoring;
-    this.validations = validations;
-    this.checkpoints = checkpoints;
-    this.length = length;
-    this.scripts = scripts;
-    this.monitor = setup.log().monitor();
-    this.log = setup.log();
-  }
+  RunEnding(RunActor.Components run, ScriptLength length) {
+this.run = run;
+this.length = length;
+this.scoring = run.scoring();
+this.monitor = run.setup().monitor();
+this.log = run.setup().log();
+}
 
   /** Why the run ends; null until then. */
   @Nullable RunEnd reason() {
@@ -106,26 +76,26 @@ final class RunEnding {
 
   /** Interrupts the run once the rounds are in for which {@link #awaitLastRounds} waits. */
   void reviewLastRounds() {
-    if (lastRounds != null && lastRounds.areIn(workers) && !model.isExchanging()) {
+    if (lastRounds != null && lastRounds.areIn(run.workers()) && !run.model().isExchanging()) {
       stop(RunEnd.INTERRUPTED);
     }
   }
 
   /** The workers whose rounds to await. Without a server, the source names only the slowest. */
   private List<PeerId> busy() {
-    return setup.config().withoutServer() && !model.busy().isEmpty()
-        ? workers.all().stream()
+    return run.setup().config().withoutServer() && !run.model().busy().isEmpty()
+        ? run.workers().all().stream()
             .map(RegisteredWorker::id)
-            .filter(id -> model.whyUnused(id).isEmpty())
+            .filter(id -> run.model().whyUnused(id).isEmpty())
             .toList()
-        : model.busy();
+        : run.model().busy();
   }
 
   void awaitLastRounds() {
-    lastRounds = new LastRounds(ending != null || pauses.paused() ? List.of() : busy());
-    context.scheduleOnce(
-        setup.config().network().cluster().leaveWithin(),
-        context.getSelf(),
+    lastRounds = new LastRounds(ending != null || run.pauses().paused() ? List.of() : busy());
+    run.context().scheduleOnce(
+        run.setup().config().network().cluster().leaveWithin(),
+        run.context().getSelf(),
         new ServerMessage.StopRun(RunEnd.INTERRUPTED));
   }
 
@@ -139,10 +109,10 @@ final class RunEnding {
   }
 
   private String whatAnInterruptDoes() {
-    if (!model.absence().isEmpty()) {
+    if (!run.model().absence().isEmpty()) {
       return "there is nothing new to save";
     }
-    if (ending instanceof RunEnd.Finished && (!validatedLast || validations.inProgress())) {
+    if (ending instanceof RunEnd.Finished && (!validatedLast || run.validations().inProgress())) {
       return "saving the final model without its last validation";
     }
     UnpushedSteps lost = monitor.now().unpushed();
@@ -160,17 +130,17 @@ final class RunEnding {
     }
     ending = end;
     if (end instanceof RunEnd.Finished) {
-      ofLength = length.finish(scripts.stoppedBy());
+      ofLength = length.finish(run.scripts().stoppedBy());
     }
-    pauses.over();
-    setup.faults().ending();
+    run.pauses().over();
+    run.setup().faults().ending();
     log.stopping(end);
-    links.pingAll(); // For the summary; the answers come while the last checkpoint is written.
+    run.links().pingAll(); // For the summary; the answers come while the last checkpoint is written.
     if (scoring != null && end instanceof RunEnd.Finished) {
       scoring.finished();
     }
-    workers.all().forEach(slowLines::roundsEnd);
-    model.end(end);
+    run.workers().all().forEach(run.slowLines()::roundsEnd);
+    run.model().end(end);
   }
 
   boolean validatesLast() {
@@ -180,49 +150,49 @@ final class RunEnding {
   /** Saves the final model, validates it if the budget is used up, and completes the result. */
   void conclude() {
     RunEnd end = ending;
-    if (end == null || over || !model.ended()) {
+    if (end == null || over || !run.model().ended()) {
       return;
     }
-    ServerState last = model.last();
-    monitor.endSteps(setup.log().clock().getAsDouble());
+    ServerState last = run.model().last();
+    monitor.endSteps(run.setup().now());
     // Saving comes first, because a validation may take long, or hang with its machine.
-    if (!checkpoints.inProgress() && !savedLast && last != null) {
+    if (!run.checkpoints().inProgress() && !savedLast && last != null) {
       savedLast = true;
       monitor.gaps().saved(last.localSteps());
-      checkpoints.write(last);
+      run.checkpoints().write(last);
     }
     if (validatesLast()) {
-      if (!validations.inProgress() && !validatedLast && last != null) {
+      if (!run.validations().inProgress() && !validatedLast && last != null) {
         validatedLast = true;
         if (scoring != null) {
-          scoring.beginLast(workers);
+          scoring.beginLast(run.workers());
         }
-        validations.start(last, true);
+        run.validations().start(last, true);
       }
-      if (validations.inProgress()) {
+      if (run.validations().inProgress()) {
         return;
       }
     }
 
-    if (!dismissed && !checkpoints.inProgress() && scripts.conclude(last)) {
+    if (!dismissed && !run.checkpoints().inProgress() && run.scripts().conclude(last)) {
       dismissed = true;
-      scripts.awaitExits();
-      workers.dismissAll(end.reason());
-      setup.hosts().end(end.reason());
+      run.scripts().awaitExits();
+      run.workers().dismissAll(end.reason());
+      run.setup().hosts().end(end.reason());
     }
-    if (dismissed && (scripts.haveExited() || !validatesLast())) {
+    if (dismissed && (run.scripts().haveExited() || !validatesLast())) {
       over = true;
       monitor.end();
       monitor
           .scripts()
-          .judged(Stream.concat(ofLength.stream(), scripts.findings().stream()).toList());
-      RunResult result = checkpoints.result(end);
+          .judged(Stream.concat(ofLength.stream(), run.scripts().findings().stream()).toList());
+      RunResult result = run.checkpoints().result(end);
       log.live()
           .judged(
               RunJudge.judge(
-                  setup.parts(), monitor, end.whyStopped(), result.checkpoint() != null));
-      setup.log().live().ended(end.reason());
-      setup.ending().result().complete(result);
+                  run.setup().parts(), monitor, end.whyStopped(), result.checkpoint() != null));
+      log.live().ended(end.reason());
+      run.setup().ending().result().complete(result);
     }
   }
 }

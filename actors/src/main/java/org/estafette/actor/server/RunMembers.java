@@ -19,58 +19,30 @@ import org.jspecify.annotations.Nullable;
  * Admits workers to a run and removes them, with or without a server. Used by the actor's thread.
  */
 final class RunMembers {
-  private final ActorContext<ServerMessage> context;
+  private final RunActor.Components run;
   private final RunActor.Setup setup;
-  private final ModelSource model;
   private final WorkerRegistry workers;
   private final MemberMonitor nodes;
-  private final PauseController pauses;
-  private final StartGate gate;
-  private final LinkMonitor links;
-  private final SlowLines slowLines;
-  private final WorkerRequests requests;
   private final @Nullable ScoringNodes scoring;
   private final Optional<WorkerAnswers> answers;
-  private final ScriptEndings scripts;
   private final RunEnding ending;
   private final RunMonitor monitor;
   private final GuestKeys keys;
   private final GuestPatience patience;
 
-  RunMembers(
-      ActorContext<ServerMessage> context,
-      RunActor.Setup setup,
-      ModelSource model,
-      WorkerRegistry workers,
-      MemberMonitor nodes,
-      PauseController pauses,
-      StartGate gate,
-      LinkMonitor links,
-      SlowLines slowLines,
-      WorkerRequests requests,
-      @Nullable ScoringNodes scoring,
-      Optional<WorkerAnswers> answers,
-      ScriptEndings scripts,
-      RunEnding ending) {
-    this.context = context;
-    this.setup = setup;
-    this.model = model;
-    this.workers = workers;
-    this.nodes = nodes;
-    this.pauses = pauses;
-    this.gate = gate;
-    this.links = links;
-    this.slowLines = slowLines;
-    this.requests = requests;
-    this.scoring = scoring;
-    this.answers = answers;
-    this.scripts = scripts;
-    this.ending = ending;
-    this.monitor = setup.log().monitor();
+  RunMembers(RunActor.Components run, MemberMonitor nodes, Optional<WorkerAnswers> answers, RunEnding ending) {
+this.run = run;
+this.setup = run.setup();
+this.workers = run.workers();
+this.scoring = run.scoring();
+this.nodes = nodes;
+this.answers = answers;
+this.ending = ending;
+    this.monitor = setup.monitor();
     this.keys = new GuestKeys(workers, setup.config().workers().timeout());
     this.patience =
         new GuestPatience(
-            setup.config().workers().timeout(), Float.BYTES * setup.model().layout().length());
+            setup.config().workers().timeout(), Float.BYTES * setup.parameters());
   }
 
   void register(ServerMessage.Register m) {
@@ -84,46 +56,44 @@ final class RunMembers {
       return;
     }
     if (workers.wasReplaced(m.worker())
-        || !keys.admits(m, setup.log().clock().getAsDouble())
-        || !model.admits(m)) {
+        || !keys.admits(m, setup.now())
+        || !run.model().admits(m)) {
       return;
     }
     CrashInjection.reached(CrashInjection.HELLO);
     m.worker().tell(new WorkerMessage.RunNamed(setup.start().origin().name()));
     RegisteredWorker known = workers.find(m.worker());
     if (known != null) {
-      scripts.welcome(known);
-      model.welcome(known); // The reply was lost, or is still in flight.
-      pauses.tell(known);
+      run.scripts().welcome(known);
+      run.model().welcome(known); // The reply was lost, or is still in flight.
+      run.pauses().tell(known);
       return;
     }
     gone(workers.replace(m.key()), MemberMonitor.Cause.REPLACED);
-    RegisteredWorker worker = workers.register(m.key(), model.slot(m), m.worker(), m.endpoint());
+    RegisteredWorker worker = workers.register(m.key(), run.model().slot(m), m.worker(), m.endpoint());
     keys.registered(worker, m.facts());
     if (m.wantsModel()) {
       workers.promiseModel(worker);
     }
-    context.unwatch(m.worker()); // It may have waited as an earlier incarnation.
-    context.watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
+    run.context().unwatch(m.worker()); // It may have waited as an earlier incarnation.
+    run.context().watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
     setup.faults().joined(worker, m.facts());
     String key = PlainText.line(worker.key(), PlainText.REASON);
-    setup
-        .log()
-        .live()
+    setup.live()
         .registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
     monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
     boolean ownData = m.facts().ownData();
-    model.admit(worker.id(), ownData, m.facts().dividesSteps());
+    run.model().admit(worker.id(), ownData, m.facts().dividesSteps());
     reviewExtraSteps();
     answers.ifPresent(a -> a.joined(worker, ownData));
-    scripts.welcome(worker);
-    model.welcome(worker);
-    pauses.tell(worker);
-    model.joined(worker);
+    run.scripts().welcome(worker);
+    run.model().welcome(worker);
+    run.pauses().tell(worker);
+    run.model().joined(worker);
     if (setup.config().withoutServer()) {
-      gate.ready(worker.id(), worker.incarnation()); // Its neighbours will wait for it.
+      run.gate().ready(worker.id(), worker.incarnation()); // Its neighbours will wait for it.
     }
-    links.joined(worker);
+    run.links().joined(worker);
     if (scoring != null) {
       scoring.joined(worker, m.facts());
     }
@@ -137,7 +107,7 @@ final class RunMembers {
                 w -> w.id().equals(id) && (w.guest() || setup.hosts().isHostedWorker(w.key())));
     RegisteredWorker worker = workers.findPresent(m.slot(), m.incarnation());
     if (worker != null && m.failure() != null && m.process() != null && runsScripts()) {
-      scripts.failed(worker, m.failure(), m.process());
+      run.scripts().failed(worker, m.failure(), m.process());
     }
     gone(id, m.incarnation(), MemberMonitor.Cause.reported(m, complete || m.process() != null));
   }
@@ -159,18 +129,18 @@ final class RunMembers {
       return;
     }
     if (ending.hasDismissed()) {
-      scripts.gone(worker, reported == null || reported.orderly());
+      run.scripts().gone(worker, reported == null || reported.orderly());
       return;
     }
     MemberMonitor.Cause cause = reported == null ? nodes.cause(worker) : reported;
     boolean trained = workers.remove(id, incarnation) != null;
-    scripts.gone(worker, cause.orderly());
-    links.left(worker);
+    run.scripts().gone(worker, cause.orderly());
+    run.links().left(worker);
     if (workers.present().stream().noneMatch(w -> w.endpoint().equals(worker.endpoint()))) {
       setup.port().forget(worker.endpoint());
     }
     if (!ending.hasBegun()) {
-      context.getLog().info("{} (incarnation {}) is gone: {}", id, incarnation, cause.text());
+      run.context().getLog().info("{} (incarnation {}) is gone: {}", id, incarnation, cause.text());
     }
     if (trained) {
       leftRounds(worker, cause);
@@ -178,19 +148,19 @@ final class RunMembers {
     if (scoring != null) {
       scoring.left(worker);
     }
-    requests.left(worker);
+    run.requests().left(worker);
   }
 
   /** Quarantines a worker for its answers, or dismisses it if the run has no quarantine for it. */
   void setAside(RegisteredWorker worker, String why) {
-    if (!ending.hasBegun() && workers.trains(worker) && !model.quarantine(worker.id(), why)) {
+    if (!ending.hasBegun() && workers.trains(worker) && !run.model().quarantine(worker.id(), why)) {
       dismiss(worker, "for its answers: " + why);
     }
   }
 
   private void dismiss(RegisteredWorker worker, String why) {
     String reason = "dismissed " + why;
-    worker.actor().tell(new WorkerMessage.RunOver("this worker was " + reason));
+    worker.tell(new WorkerMessage.RunOver("this worker was " + reason));
     workers.bar(worker);
     answers.ifPresent(a -> a.forget(worker));
     gone(worker, new MemberMonitor.Cause(reason, false));
@@ -200,9 +170,9 @@ final class RunMembers {
   void refuseScript(PeerId id, String why) {
     for (RegisteredWorker worker : workers.present()) {
       if (worker.id().equals(id)) {
-        worker.actor().tell(new WorkerMessage.RunOver("this worker was refused: " + why));
+        worker.tell(new WorkerMessage.RunOver("this worker was refused: " + why));
         workers.bar(worker);
-        context
+        run.context()
             .getSelf()
             .tell(
                 new ServerMessage.Deregister(
@@ -212,8 +182,8 @@ final class RunMembers {
   }
 
   void dismissOverdueGuests() {
-    List<PeerId> ids = pauses.paused() ? gate.unready() : model.busy();
-    List<RegisteredWorker> between = pauses.paused() ? List.of() : scripts.betweenLoops();
+    List<PeerId> ids = run.pauses().paused() ? run.gate().unready() : run.model().busy();
+    List<RegisteredWorker> between = run.pauses().paused() ? List.of() : run.scripts().betweenLoops();
     List<RegisteredWorker> present = workers.present();
     List<RegisteredWorker> awaited =
         present.stream().filter(w -> ids.contains(w.id()) || between.contains(w)).toList();
@@ -233,7 +203,7 @@ final class RunMembers {
 
   /** Takes a worker whose script is out of data out of the rounds. */
   void excuse(RegisteredWorker worker) {
-    slowLines.roundsEnd(worker);
+    run.slowLines().roundsEnd(worker);
     workers.remove(worker.id(), worker.incarnation());
     monitor.workers().expectBack(worker.id());
     leftRounds(worker, new MemberMonitor.Cause("its script is out of data", true));
@@ -241,10 +211,10 @@ final class RunMembers {
 
   private void leftRounds(RegisteredWorker worker, MemberMonitor.Cause cause) {
     monitor.workers().departs(worker.id(), cause.text(), cause.orderly());
-    pauses.gone(worker.id());
+    run.pauses().gone(worker.id());
     setup.faults().left(worker.id(), worker.incarnation());
     reviewExtraSteps();
-    model.left(worker, cause.orderly());
+    run.model().left(worker, cause.orderly());
   }
 
   /**
@@ -256,7 +226,7 @@ final class RunMembers {
         setup.budget().byEpochs()
             && (setup.start().hasWorkers()
                 || workers.all().stream().anyMatch(w -> !monitor.machines().hasOwnData(w.id())));
-    model.extraSteps(extra);
+    run.model().extraSteps(extra);
     monitor.work().extraSteps(extra);
   }
 
@@ -265,7 +235,7 @@ final class RunMembers {
     nodes.on(m);
     monitor.failedToJoin(m.host(), m.reason());
     if (m.forGood() && runsScripts()) {
-      scripts.failed(m.key(), m.key(), m.reason(), true);
+      run.scripts().failed(m.key(), m.key(), m.reason(), true);
     }
   }
 

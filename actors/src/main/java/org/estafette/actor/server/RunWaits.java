@@ -18,20 +18,10 @@ import org.estafette.training.record.LongWait;
  * without a known cause is shown as the wait for the next step. Used by the actor's thread.
  */
 final class RunWaits {
-  /** The parts of the run's actor that can wait. */
-  record Parts(
-      WorkerRegistry workers,
-      ModelSteps model,
-      PauseController pauses,
-      StartGate gate,
-      ScriptEndings scripts,
-      WorkerRequests requests,
-      CheckpointScheduler checkpoints) {}
 
-  private final Parts run;
+  private final RunActor.Components run;
   private final EventLog log;
   private final WorkerMachines machines;
-  private final boolean admitsPaired;
   private final LongWait obstacle;
   private final LongWait step;
   private final LongWait answer;
@@ -40,20 +30,16 @@ final class RunWaits {
   /** Tracks whether any step was counted recently, whatever the run waits for. */
   private final LongWait progress;
 
-  /**
-   * @param admitsPaired whether the run has {@code gateway.machines}
-   */
-  RunWaits(Parts run, EventLog log, boolean admitsPaired, LongSupplier nanos) {
+  RunWaits(RunActor.Components run) {
+this.log = run.setup().log();
     Consumer<Notice> screen = log.monitor().activity()::reportWait;
     this.run = run;
-    this.log = log;
     this.machines = log.monitor().machines();
-    this.admitsPaired = admitsPaired;
-    this.obstacle = new LongWait(nanos, screen);
-    this.step = new LongWait(nanos, screen);
-    this.answer = new LongWait(nanos, screen);
-    this.disk = new LongWait(nanos, screen);
-    this.progress = new LongWait(nanos, _ -> {});
+    this.obstacle = new LongWait(System::nanoTime, screen);
+    this.step = new LongWait(System::nanoTime, screen);
+    this.answer = new LongWait(System::nanoTime, screen);
+    this.disk = new LongWait(System::nanoTime, screen);
+    this.progress = new LongWait(System::nanoTime, _ -> {});
   }
 
   /** Called every few seconds until the run begins to end. */
@@ -108,7 +94,8 @@ final class RunWaits {
     if (!ofDivision.isEmpty()) {
       return "the machines that training needs: " + ofDivision;
     }
-    return "a worker to join, as the run has none"
+    boolean admitsPaired = run.setup().config().network().gateway().machines();
+return "a worker to join, as the run has none"
         + (admitsPaired
             ? "; on a paired machine, `estafette node` must be running, and its screen says what it"
                 + " does"

@@ -64,24 +64,17 @@ final class ScoringNodes implements NodeScorer.Nodes {
   private volatile @Nullable CompletableFuture<?> awaited;
   private volatile boolean closed;
 
-  /**
-   * @param servesData whether nodes with data of their own may see the held-out data
-   */
-  ScoringNodes(
-      ActorRef<ServerMessage> self,
-      WorkerRequests requests,
-      SlowLines slowLines,
-      EventLog log,
-      boolean servesData) {
+  ScoringNodes(ActorRef<ServerMessage> self, RunActor.Setup setup, WorkerRequests requests, SlowLines slowLines) {
     this.slowLines = slowLines;
     this.self = self;
     this.requests = requests;
-    this.log = log;
-    this.servesData = servesData;
+    this.log = setup.log();
+    this.servesData = setup.servesData().getAsBoolean();
     this.waitingSince = tokens();
   }
 
-  boolean servesData() {
+  /** Whether nodes with data of their own may see the held-out data. */
+boolean servesData() {
     return servesData;
   }
 
@@ -203,7 +196,7 @@ final class ScoringNodes implements NodeScorer.Nodes {
 
   @Override
   public @Nullable Evaluated ask(RegisteredWorker worker, LongFunction<ForScorer> request) {
-    return request(worker, Duration.ZERO, id -> worker.actor().tell(request.apply(id)));
+    return request(worker, Duration.ZERO, id -> worker.tell(request.apply(id)));
   }
 
   @Override
@@ -234,7 +227,7 @@ final class ScoringNodes implements NodeScorer.Nodes {
   @Override
   public void unload(RegisteredWorker worker) {
     // This goes through the actor, so that the next request cannot overtake it.
-    self.tell(new ServerMessage.ScorerCall(() -> worker.actor().tell(new UnloadScorer())));
+    self.tell(new ServerMessage.ScorerCall(() -> worker.tell(new UnloadScorer())));
   }
 
   private <T> @Nullable T onActor(Consumer<CompletableFuture<@Nullable T>> call) {

@@ -195,7 +195,7 @@ final class ScriptEndings {
       latestLoop = m.loop().number();
       failures.trainingGoesOn();
     }
-    worker.actor().tell(new WorkerMessage.LoopNoted(m.question(), answer));
+    worker.tell(new WorkerMessage.LoopNoted(m.question(), answer));
     return true;
   }
 
@@ -255,7 +255,7 @@ final class ScriptEndings {
   /** Ends the scripts that the model has not reached, which would otherwise wait for ever. */
   private static void dismiss(Collection<RegisteredWorker> unreached) {
     unreached.forEach(
-        w -> w.actor().tell(new WorkerMessage.RunOver("the run's model did not reach it")));
+        w -> w.tell(new WorkerMessage.RunOver("the run's model did not reach it")));
   }
 
   void gone(RegisteredWorker worker, boolean orderly) {

@@ -84,9 +84,7 @@ final class ScriptLoops {
   /** Tells a registering worker its slot, and the steps that were taken in that slot. */
   void place(RegisteredWorker worker) {
     long steps = model.loops().map(ledger -> ledger.stepsOf(worker.id())).orElse(0L);
-    worker
-        .actor()
-        .tell(new WorkerMessage.ScriptPlaced(worker.id().slot(), worker.incarnation(), steps));
+    worker.tell(new WorkerMessage.ScriptPlaced(worker.id().slot(), worker.incarnation(), steps));
   }
 
   /** Whether that loop of a follower is one that no leading script has begun yet. */

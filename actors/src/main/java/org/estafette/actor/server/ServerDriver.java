@@ -63,7 +63,8 @@ public final class ServerDriver implements ModelSource {
   private final ActorContext<ServerMessage> context;
   private final PausableTimers<ServerMessage> timers;
   private final RunActor.Setup setup;
-  private final WorkerRegistry workers;
+  private final TensorPort port;
+private final WorkerRegistry workers;
   private final Server server;
   private final long generation;
   private final Effects effects = new ServerEffects();
@@ -80,20 +81,9 @@ public final class ServerDriver implements ModelSource {
   /** Remains true if the server throws while it handles an event. */
   private boolean changing;
 
-  public ServerDriver(
-      ActorContext<ServerMessage> context,
-      PausableTimers<ServerMessage> timers,
-      RunActor.Setup setup,
-      WorkerRegistry workers) {
-    this(
-        context,
-        timers,
-        setup,
-        workers,
-        newServer(setup),
-        setup.start().resume(),
-        setup.start().generation());
-  }
+  public ServerDriver(ModelSource.Setup from) {
+this(from.context(), from.pausable(), from.actor(), from.workers(), newServer(from.actor()), from.actor().start().resume(), from.actor().start().generation());
+}
 
   /**
    * Drives a server that was made elsewhere, and restored from {@code resume} unless that is null.
@@ -109,7 +99,8 @@ public final class ServerDriver implements ModelSource {
     this.context = context;
     this.timers = timers;
     this.setup = setup;
-    this.workers = workers;
+    this.port = setup.port();
+this.workers = workers;
     this.server = server;
     this.generation = generation;
     this.members = new DirectMembers(workers);
@@ -145,7 +136,7 @@ public final class ServerDriver implements ModelSource {
    */
   public static Server restored(
       RunActor.Setup setup, ServerState resume, Function<Float32Vector, Server> create) {
-    Server server = create.apply(Float32Vector.allocate(setup.model().layout().length()));
+    Server server = create.apply(Float32Vector.allocate(setup.parameters()));
     // A finished run continues if its budget has been raised.
     boolean finished =
         resume.finished()
@@ -162,21 +153,11 @@ public final class ServerDriver implements ModelSource {
 
   @Override
   public void start() {
-    setup
-        .log()
-        .live()
-        .server(
-            MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()),
-            generation);
-    setup
-        .port()
-        .history()
-        .serving(
-            generation,
-            server.version(),
-            new AssignedSteps(
-                setup.parts().budget().byEpochs(), setup.parts().config().model().stepBatch()));
-    tell(new Event.Started(view(), now()));
+    String node = MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address());
+setup.live().server(node, generation);
+var steps = new AssignedSteps(setup.budget().byEpochs(), setup.config().model().stepBatch());
+port.history().serving(generation, server.version(), steps);
+    tell(new Event.Started(view(), setup.now()));
   }
 
   @Override
@@ -189,14 +170,8 @@ public final class ServerDriver implements ModelSource {
 
   @Override
   public void tick() {
-    setup
-        .log()
-        .live()
-        .idle(
-            server.state().workers().stream()
-                .filter(WorkerRecord::waiting)
-                .map(w -> PeerId.worker(w.slot()).toString())
-                .toList());
+    var waiting = server.state().workers().stream().filter(WorkerRecord::waiting);
+setup.live().idle(waiting.map(w -> PeerId.worker(w.slot()).toString()).toList());
   }
 
   @Override
@@ -253,15 +228,13 @@ public final class ServerDriver implements ModelSource {
     if (RegisteredWorker.startedByRun(worker.key())) {
       server.startedByCoordinator(worker.id());
     }
-    worker
-        .actor()
-        .tell(
+    worker.tell(
             new WorkerMessage.Registered(
                 worker.id().slot(),
                 worker.incarnation(),
                 generation,
-                setup.port().endpoint(),
-                setup.port().readable()));
+                port.endpoint(),
+                port.readable()));
   }
 
   @Override
@@ -276,66 +249,39 @@ public final class ServerDriver implements ModelSource {
         if (ended) {
           m.update().discard();
         } else {
-          tell(new Event.Received(m.update(), now()));
+          tell(new Event.Received(m.update(), setup.now()));
         }
       }
       case ServerMessage.DirectArrived m -> on(new ServerMessage.Deliver(m.update()));
-      case ServerMessage.PullRequest m -> tell(new Event.Received(pull(m), now()));
-      case ServerMessage.Keys m ->
-          tell(
-              new Event.Received(
-                  KeyMessage.of(
-                      new Header(
-                          m.run(),
-                          PeerId.worker(m.slot()),
-                          m.incarnation(),
-                          m.sequence(),
-                          m.generation(),
-                          m.version(),
-                          m.round()),
-                      KeyMessage.Topic.valueOf(m.topic()),
-                      m.values()),
-                  now()));
+      case ServerMessage.PullRequest m -> tell(new Event.Received(pull(m), setup.now()));
+      case ServerMessage.Keys m -> {
+KeyMessage.Topic topic = KeyMessage.Topic.valueOf(m.topic());
+tell(new Event.Received(KeyMessage.of(m.header(), topic, m.values()), setup.now()));
+}
       case ServerMessage.MailboxRefused m ->
-          tell(new Event.Rejected(m.header(), m.reason(), now()));
+          tell(new Event.Rejected(m.header(), m.reason(), setup.now()));
       case ServerMessage.TimerDue m -> {
         timers.fired(m.timer());
-        tell(new Event.TimerFired(m.timer(), now()));
+        tell(new Event.TimerFired(m.timer(), setup.now()));
       }
-      case ServerMessage.Wasted m ->
-          setup
-              .log()
-              .monitor()
-              .decided(
-                  now(),
-                  new Decision.Wasted(
-                      PeerId.worker(m.slot()),
-                      m.incarnation(),
-                      m.round(),
-                      m.steps(),
-                      m.tokens(),
-                      m.reason()));
+      case ServerMessage.Wasted m -> {
+PeerId worker = PeerId.worker(m.slot());
+Decision wasted = new Decision.Wasted(worker, m.incarnation(), m.round(), m.steps(), m.tokens(), m.reason());
+setup.monitor().decided(setup.now(), wasted);
+}
       default -> {}
     }
   }
 
   private Pull pull(ServerMessage.PullRequest m) {
-    Header h =
-        new Header(
-            m.run(),
-            PeerId.worker(m.slot()),
-            m.incarnation(),
-            m.sequence(),
-            m.generation(),
-            m.version(),
-            m.diverged());
+    Header h = m.header();
     return new Pull(
         h, m.secondsPerStep(), m.diverged() != 0, members.pulled(h.sender(), m.offer()));
   }
 
   private void peersChanged() {
     members.changed();
-    tell(new Event.PeersChanged(view(), now()));
+    tell(new Event.PeersChanged(view(), setup.now()));
   }
 
   private View view() {
@@ -351,12 +297,12 @@ public final class ServerDriver implements ModelSource {
     if (event instanceof Event.Received) {
       CrashInjection.reached(CrashInjection.RECEIVED);
     }
-    setup.port().history().turn();
-    setup.port().serverBusy(true);
+    port.history().turn();
+    port.serverBusy(true);
     try {
       handle(event);
     } finally {
-      setup.port().serverBusy(false);
+      port.serverBusy(false);
     }
     if (mailbox != null) {
       mailbox.advancedTo(server.counter());
@@ -398,7 +344,7 @@ public final class ServerDriver implements ModelSource {
 
   @Override
   public void budget(long tokens) {
-    double counted = setup.log().monitor().now().localSteps();
+    double counted = setup.monitor().now().localSteps();
     long done = loops().map(LoopLedger::done).orElse(counted).longValue();
     server.budget(
         setup.budget().measuresTokens()
@@ -481,7 +427,7 @@ public final class ServerDriver implements ModelSource {
     }
     return ended && PortPlan.builtIn(setup.config())
         ? Lease.unpooled(vector)
-        : setup.port().copyOf(vector);
+        : port.copyOf(vector);
   }
 
   @Override
@@ -506,9 +452,9 @@ public final class ServerDriver implements ModelSource {
     ended = true;
     if (!server.atRest()) {
       // Nobody will complete the open round. Without workers to wait for, its pushes are applied.
-      setup.port().history().turn();
+      port.history().turn();
       View nobody = new View(PeerId.SERVER, 1, generation, new TreeSet<>());
-      handle(new Event.PeersChanged(nobody, now()));
+      handle(new Event.PeersChanged(nobody, setup.now()));
     }
     new HeldBack(server).withdrawAll(effects);
   }
@@ -525,13 +471,10 @@ public final class ServerDriver implements ModelSource {
 
   @Override
   public void close() {
-    setup.port().history().serverGone();
+    port.history().serverGone();
     server.close();
   }
 
-  private double now() {
-    return setup.log().clock().getAsDouble();
-  }
 
   /** Turns the participant's effects into frames, timers and records. */
   private final class ServerEffects implements Effects {
@@ -539,20 +482,7 @@ public final class ServerDriver implements ModelSource {
     public void send(PeerId to, Message message) {
       if (message instanceof KeyMessage keys) {
         Header h = keys.header();
-        RegisteredWorker worker = workers.find(to);
-        if (worker != null) {
-          worker
-              .actor()
-              .tell(
-                  new WorkerMessage.Keys(
-                      h.run(),
-                      h.sequence(),
-                      h.generation(),
-                      h.version(),
-                      h.round(),
-                      keys.topic().name(),
-                      keys.values()));
-        }
+        workers.tell(to, new WorkerMessage.Keys(h.run(), h.sequence(), h.generation(), h.version(), h.round(), keys.topic().name(), keys.values()));
         return;
       }
       if (!(message instanceof Update update)) {
@@ -564,19 +494,13 @@ public final class ServerDriver implements ModelSource {
         return;
       }
       if (update instanceof DirectShare) {
-        setup
-            .port()
-            .send(
-                worker.endpoint(),
-                TensorPort.directOf(to),
-                update,
-                _ -> {}); // The exchange copes with a loss.
+        // The exchange copes with a loss.
+port.send(worker.endpoint(), TensorPort.directOf(to), update, _ -> {});
         return;
       }
       CrashInjection.reached(CrashInjection.ANSWERING);
       answered.add(to);
-      setup
-          .port()
+      port
           .send(
               worker.endpoint(),
               to,
@@ -596,7 +520,7 @@ public final class ServerDriver implements ModelSource {
 
     @Override
     public Lease lease() {
-      return setup.port().lease();
+      return port.lease();
     }
 
     @Override
@@ -613,14 +537,14 @@ public final class ServerDriver implements ModelSource {
     public void decided(Decision decision) {
       if (decision instanceof Decision.Applied) {
         CrashInjection.reached(CrashInjection.APPLIED);
-        setup.log().monitor().exchanged(setup.port().pushBytes(), setup.port().answerBytes());
+        setup.monitor().exchanged(port.pushBytes(), port.answerBytes());
       }
-      setup.log().monitor().decided(now(), decision);
-      setup.port().history().decided(decision);
+      setup.monitor().decided(setup.now(), decision);
+      port.history().decided(decision);
       switch (decision) {
         case Decision.Joined j -> {
           context.getLog().info("{}", decision);
-          // The sender left while its message was in flight; nothing else would remove it.
+// The sender left while its message was in flight; nothing else would remove it.
           unregisteredJoined |= workers.find(j.worker()) == null;
         }
         case Decision.Left l -> context.getLog().info("{}", decision);

@@ -1,4 +1,5 @@
 package org.estafette.actor.server;
+import org.estafette.actor.control.EventLog;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
@@ -49,17 +50,15 @@ final class ValidationScheduler implements AutoCloseable {
 
   ValidationScheduler(
       ActorContext<ServerMessage> context,
-      ModelStates model,
-      RunMonitor monitor,
-      DoubleSupplier clock,
+      EventLog log, ModelStates model,
       LiveConfig config,
       ModelEvaluator evaluator,
       SlowLines slowLines) {
     this.slowLines = slowLines;
     this.context = context;
     this.model = model;
-    this.monitor = monitor;
-    this.clock = clock;
+    this.monitor = log.monitor();
+    this.clock = log.clock();
     this.config = config;
     this.evaluator = evaluator;
     this.validator = evaluator instanceof Evaluator own ? own.validator() : null;

@@ -82,7 +82,7 @@ final class WorkerAnswers implements AutoCloseable {
 
     @Override
     public void graded(long id, List<Double> marks) {
-      worker.actor().tell(new WorkerMessage.Graded(id, marks));
+      worker.tell(new WorkerMessage.Graded(id, marks));
     }
 
     @Override

@@ -159,7 +159,6 @@ final class WorkerEvaluator implements ModelEvaluator {
     long id =
         requests.await(
             worker,
-            Duration.ZERO,
             m -> {
               if (m != null && m.measured()) {
                 withData.add(worker);
@@ -174,7 +173,7 @@ final class WorkerEvaluator implements ModelEvaluator {
               }
             });
     lastRequests.put(worker.id(), id);
-    worker.actor().tell(new WorkerMessage.EvaluateCopy(id));
+    worker.tell(new WorkerMessage.EvaluateCopy(id));
   }
 
   private void send(RegisteredWorker worker, Request request) {
@@ -195,7 +194,6 @@ final class WorkerEvaluator implements ModelEvaluator {
     long id =
         requests.await(
             worker,
-            Duration.ZERO,
             m -> {
               if (slow && m != null && m.measured()) {
                 lineFreeAt = askedAt + (clock.getAsDouble() - askedAt) / SHARE_OF_LINE;
@@ -219,7 +217,6 @@ final class WorkerEvaluator implements ModelEvaluator {
     long id =
         requests.await(
             worker,
-            Duration.ZERO,
             m -> {
               if (m != null && m.measured()) {
                 lowest.bestHas(new Score(m.loss(), m.accuracy()));
@@ -246,7 +243,6 @@ final class WorkerEvaluator implements ModelEvaluator {
     long id =
         requests.await(
             worker,
-            Duration.ZERO,
             m -> {
               if (m != null && m.measured()) {
                 untrained.put(worker.id(), m.loss());

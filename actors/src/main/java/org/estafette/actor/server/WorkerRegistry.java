@@ -79,7 +79,7 @@ public final class WorkerRegistry {
   void replace(RegisteredWorker worker) {
     if (!wasReplaced(worker.actor())) {
       bar(worker);
-      worker.actor().tell(new WorkerMessage.Replaced());
+      worker.tell(new WorkerMessage.Replaced());
     }
   }
 
@@ -182,15 +182,23 @@ public final class WorkerRegistry {
   void dismiss(String reason) {
     live.values().stream()
         .filter(w -> !wantingModel.contains(w.id()))
-        .forEach(w -> w.actor().tell(new WorkerMessage.RunOver(reason)));
+        .forEach(w -> w.tell(new WorkerMessage.RunOver(reason)));
   }
 
   void dismissAll(String reason) {
-    present().forEach(w -> w.actor().tell(new WorkerMessage.RunOver(reason)));
+    present().forEach(w -> w.tell(new WorkerMessage.RunOver(reason)));
   }
 
-  void tellAll(WorkerMessage message) {
-    live.values().forEach(w -> w.actor().tell(message));
+  /** Drops the message if the worker is gone. */
+void tell(PeerId id, WorkerMessage message) {
+RegisteredWorker worker = find(id);
+if (worker != null) {
+worker.tell(message);
+}
+}
+
+void tellAll(WorkerMessage message) {
+    live.values().forEach(w -> w.tell(message));
   }
 
   /** The last incarnation of every slot that was ever assigned. */

@@ -18,10 +18,10 @@ record WorkerTelemetry(
   void on(ServerMessage.Telemetry m) {
     RegisteredWorker worker = workers.find(PeerId.worker(m.slot()));
     if (worker != null && worker.incarnation() == m.incarnation()) {
-      RunMonitor monitor = setup.log().monitor();
+      RunMonitor monitor = setup.monitor();
       String node = nodes.node(worker);
       monitor.trained(worker.id(), node, m.learningRate(), m.gradientNorm());
-      double at = setup.log().clock().getAsDouble();
+      double at = setup.now();
       Optional<Map<String, Double>> judged = answers.flatMap(WorkerAnswers::figures);
       if (judged.isPresent()) {
         // All workers get the figures, or a slow worker's old ones would make their mean lag.

@@ -1,4 +1,6 @@
 package org.estafette.actor.worker;
+import org.estafette.training.exchange.DecentralizedExchange;
+import java.util.function.Consumer;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
@@ -71,29 +73,21 @@ final class PeerExchange implements WorkerExchange {
   private @Nullable CoordinatedPeer peer;
   private @Nullable PeerHistory history;
 
-  PeerExchange(
-      ActorContext<WorkerMessage> context,
-      WorkerSetup setup,
-      ServerRegistration server,
-      WorkerSlot slot,
-      LocalEffects local,
-      WorkerFaults faults,
-      WorkerInbox inbox,
-      DoubleSupplier clock) {
-    this.context = context;
-    this.setup = setup;
-    this.server = server;
-    this.slot = slot;
-    this.faults = faults;
-    this.clock = clock;
-    this.computing = local.computing();
-    this.effects = new ToNeighbours(local);
+  PeerExchange(Parts worker) {
+    this.context = worker.context();
+    this.setup = worker.setup();
+    this.server = worker.server();
+    this.slot = worker.slot();
+    this.faults = worker.faults();
+    this.clock = worker.clock();
+    this.computing = worker.local().computing();
+    this.effects = new ToNeighbours(worker.local());
     ActorRef<WorkerMessage> me = context.getSelf();
     this.sink =
         new UpdateSink(update -> {
           // The mailbox policy sees only messages between neighbours.
           if (update instanceof GlobalModel) {
-            inbox.add(new WorkerMessage.Arrived(update));
+            worker.inbox().add(new WorkerMessage.Arrived(update));
           } else {
             me.tell(new WorkerMessage.Deliver(update));
           }
@@ -121,7 +115,7 @@ final class PeerExchange implements WorkerExchange {
       case WorkerMessage.Excused m when peer != null && m.incarnation() == slot.incarnation() ->
           peer.excuse();
       case WorkerMessage.KeepWaiting _ when peer != null -> peer.keepWaiting(effects);
-      case WorkerMessage.NeighbourPull m -> onPull(m);
+      case WorkerMessage.NeighbourPull m -> onEvent(new Event.Received(new Pull(m.header(), m.secondsPerStep()), clock.getAsDouble()));
       case WorkerMessage.ParametersWanted m -> onWanted(m);
       case WorkerMessage.ParametersNotSent m -> onParametersNotSent(m);
       case WorkerMessage.RegisterAgain m -> registerAgain();
@@ -171,7 +165,7 @@ final class PeerExchange implements WorkerExchange {
     liveWorkers = n;
     Map<Integer, WorkerMessage.Address> now = new HashMap<>();
     n.live().forEach(a -> now.put(a.slot(), a));
-    forgetGone(addresses, now);
+    forgetGone(now);
     addresses = now;
     if (peer == null) {
       begin();
@@ -204,15 +198,14 @@ final class PeerExchange implements WorkerExchange {
     return new View(Objects.requireNonNull(slot.id()), slot.incarnation(), n.generation(), live);
   }
 
-  private void forgetGone(
-      Map<Integer, WorkerMessage.Address> before, Map<Integer, WorkerMessage.Address> now) {
+  private void forgetGone(Map<Integer, WorkerMessage.Address> now) {
     Set<Endpoint> live = new HashSet<>();
     now.values().forEach(a -> live.add(a.endpoint()));
     if (registered != null) {
       live.add(registered.runActor());
     }
     Set<Endpoint> gone = new HashSet<>();
-    before.values().forEach(a -> gone.add(a.endpoint()));
+    addresses.values().forEach(a -> gone.add(a.endpoint()));
     gone.removeAll(live);
     gone.forEach(setup.port()::forget);
   }
@@ -227,11 +220,8 @@ final class PeerExchange implements WorkerExchange {
     if (a == null || n == null || generation < 0 || peer != null || awaitsParameters(a)) {
       return;
     }
-    peer =
-        setup
-            .parts()
-            .peers()
-            .newPeer(
+    DecentralizedExchange peers = setup.parts().peers();
+peer = peers.newPeer(
                 setup.run(),
                 initialParameters(),
                 a.first() == WorkerMessage.First.NEIGHBOUR,
@@ -264,18 +254,6 @@ final class PeerExchange implements WorkerExchange {
     return parameters;
   }
 
-  private void onPull(WorkerMessage.NeighbourPull p) {
-    Header h =
-        new Header(
-            p.run(),
-            PeerId.worker(p.slot()),
-            p.incarnation(),
-            p.sequence(),
-            p.generation(),
-            p.version(),
-            p.round());
-    onEvent(new Event.Received(new Pull(h, p.secondsPerStep()), clock.getAsDouble()));
-  }
 
   private void onWanted(WorkerMessage.ParametersWanted m) {
     if (wanted != null && wanted.id() > m.id()) {
@@ -375,18 +353,14 @@ final class PeerExchange implements WorkerExchange {
     }
     wanted = null;
     Lease copy = setup.port().lease();
-    copy.vector().copyFrom(p.parameters());
+copy.vector().copyFrom(p.parameters());
     Header header =
         new Header(
             setup.run(), self, slot.incarnation(), w.id(), generation, w.id(), p.reportedRound());
     ActorRef<WorkerMessage> me = context.getSelf();
-    setup
-        .port()
-        .send(
-            a.runActor(),
-            PeerId.SERVER,
-            new NeighbourModel(header, ExchangeTag.MODEL, copy),
-            why -> me.tell(new WorkerMessage.ParametersNotSent(w, why)));
+    Update answer = new NeighbourModel(header, ExchangeTag.MODEL, copy);
+Consumer<String> failed = why -> me.tell(new WorkerMessage.ParametersNotSent(w, why));
+setup.port().send(a.runActor(), PeerId.SERVER, answer, failed);
   }
 
   private void leave() {

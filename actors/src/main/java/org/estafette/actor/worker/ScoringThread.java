@@ -1,4 +1,5 @@
 package org.estafette.actor.worker;
+import org.estafette.algorithm.model.Score;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -158,17 +159,8 @@ final class ScoringThread extends Thread {
   private void answer(Asked as, long id, Supplier<Result> work) {
     try {
       Result r = work.get();
-      Measurement m = r.measured();
-      tell.accept(
-          new Evaluated(
-              as.slot(),
-              as.incarnation(),
-              id,
-              m != null,
-              m == null ? Double.NaN : m.score().loss(),
-              m == null ? Double.NaN : m.score().accuracy(),
-              "",
-              r.scored()));
+      Score score = r.measured() == null ? null : r.measured().score();
+tell.accept(Evaluated.of(as.slot(), as.incarnation(), id, score, "", r.scored()));
     } catch (RuntimeException | OutOfMemoryError e) {
       if (!ending) {
         LOG.warn("cannot validate for the coordinator, training continues: {}", e.toString());

@@ -67,29 +67,21 @@ public final class ServerExchange implements WorkerExchange {
   private @Nullable ServerWorker participant;
   private WorkerMessage.@Nullable Registered registered;
 
-  ServerExchange(
-      ActorContext<WorkerMessage> context,
-      WorkerSetup setup,
-      ServerRegistration server,
-      WorkerSlot slot,
-      LocalEffects local,
-      WorkerFaults faults,
-      WorkerInbox inbox,
-      DoubleSupplier clock,
+  ServerExchange(Parts worker,
       @Nullable PushEncoder encoder,
       Supplier<@Nullable InitialParameters> ofScript) {
     this.ofScript = ofScript;
-    this.context = context;
-    this.setup = setup;
-    this.server = server;
-    this.slot = slot;
-    this.local = local;
-    this.faults = faults;
-    this.clock = clock;
+    this.context = worker.context();
+    this.setup = worker.setup();
+    this.server = worker.server();
+    this.slot = worker.slot();
+    this.local = worker.local();
+    this.faults = worker.faults();
+    this.clock = worker.clock();
     this.encoder = encoder;
     this.effects = new ToServer(local);
     this.members = new MemberLinks(setup.port());
-    this.sink = update -> inbox.add(new WorkerMessage.Arrived(update));
+    this.sink = update -> worker.inbox().add(new WorkerMessage.Arrived(update));
   }
 
   @Override
@@ -220,14 +212,12 @@ public final class ServerExchange implements WorkerExchange {
   /** Adapts codec and timeout to the link's throughput, as measured on the server's answers. */
   @Override
   public void onEvent(Event event) {
-    if (event instanceof Event.Received r
-        && r.message() instanceof GlobalModel model
-        && model.assignment() == null) {
-      local.roundOver(); // Answered, but no new round was assigned.
-    }
     if (event instanceof Event.Received r && r.message() instanceof GlobalModel model) {
-      report(model);
-    }
+if (model.assignment() == null) {
+local.roundOver(); // Answered, but no new round was assigned.
+}
+report(model);
+}
     if (encoder != null && serverEndpoint != null) {
       encoder.link(setup.port().bytesPerSecond(serverEndpoint));
     }

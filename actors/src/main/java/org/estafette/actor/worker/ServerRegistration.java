@@ -38,19 +38,6 @@ public final class ServerRegistration {
   private boolean ready;
   private boolean wantsModel;
 
-  public ServerRegistration(
-      ActorContext<WorkerMessage> context,
-      TimerScheduler<WorkerMessage> timers,
-      WorkerSetup setup) {
-    this(
-        context,
-        timers,
-        setup.key(),
-        setup.config(),
-        setup.port(),
-        setup.facts(),
-        setup.subserver().map(WorkerSetup.Subserver::role).orElse(null));
-  }
 
   public ServerRegistration(
       ActorContext<WorkerMessage> context,

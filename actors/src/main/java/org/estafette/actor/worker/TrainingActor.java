@@ -147,7 +147,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     }
     this.failuresBefore = failuresBefore;
     this.queued = setup.parts().feed().queued();
-    this.server = new ServerRegistration(context, timers, setup);
+    String role = setup.subserver().map(WorkerSetup.Subserver::role).orElse(null);
+this.server = new ServerRegistration(context, timers, key, setup.config(), port, setup.facts(), role);
     this.loops = new ScriptContact(timers, context.getSelf()::tell, server::tell);
     thread.tellLoopsTo(loops);
     if (encoder != null) {
@@ -156,20 +157,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     setup.threads().start(thread);
     this.slot = new WorkerSlot(setup, thread, faults, context.getSelf()::tell);
     this.local = new LocalEffects(context, key, port, thread, slot, pausable);
-    this.exchange =
-        setup.parts().exchange() instanceof DecentralizedExchange
-            ? new PeerExchange(context, setup, server, slot, local, faults, inbox, clock)
-            : new ServerExchange(
-                context,
-                setup,
-                server,
-                slot,
-                local,
-                faults,
-                inbox,
-                clock,
-                encoder,
-                thread::ofScript);
+    var parts = new WorkerExchange.Parts(context, setup, server, slot, local, faults, inbox, clock);
+this.exchange = setup.parts().exchange() instanceof DecentralizedExchange ? new PeerExchange(parts) : new ServerExchange(parts, encoder, thread::ofScript);
     this.progress = new ProgressReporter(setup, server, slot, local);
   }
 
@@ -229,20 +218,17 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
                 : WorkerExchange.Departure.WHILE_TRAINING);
       }
       case WorkerMessage.MayLeave m -> {
-        deregister(null);
-        return Behaviors.stopped();
+        return quit();
       }
       case WorkerMessage.Excused m when leaving -> {
-        deregister(null);
-        return Behaviors.stopped();
+        return quit();
       }
       case WorkerMessage.TrainingFailed m -> {
         return onFailure(m);
       }
       case WorkerMessage.RegisterAgain m
           when leaving && (hasSubserver || exchange instanceof PeerExchange) -> {
-        deregister(null); // Nobody would take its last round.
-        return Behaviors.stopped();
+        return quit(); // Nobody would take its last round.
       }
       case WorkerMessage.Replaced m ->
           throw JoinException.permanent(WorkerMessage.Replaced.explain(key));
@@ -326,8 +312,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
             && m.update() instanceof GlobalModel answer
             && (answer.assignment() == null || !holdsBack())) {
           m.update().discard(); // The last push has been answered.
-          deregister(null);
-          return Behaviors.stopped();
+          return quit();
         }
         exchange.onEvent(new Event.Received(m.update(), now()));
       }
@@ -422,17 +407,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private void evaluated(WorkerMessage.Evaluated m) {
     PeerId self = slot.id();
     if (self != null) {
-      Score score = m.score();
-      server.tell(
-          new ServerMessage.Evaluated(
-              self.slot(),
-              slot.incarnation(),
-              m.id(),
-              score != null,
-              score == null ? Double.NaN : score.loss(),
-              score == null ? Double.NaN : score.accuracy(),
-              m.failure(),
-              null));
+      server.tell(ServerMessage.Evaluated.of(self.slot(), slot.incarnation(), m.id(), m.score(), m.failure(), null));
     }
   }
 
@@ -445,14 +420,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     if (current(m.registration())) {
       exchange.onEvent(new Event.RoundDropped(m.round(), m.result(), m.why(), now()));
     } else {
-      exchange.wasted(
-          new Decision.Wasted(
-              self,
-              slot.incarnation(),
-              m.round(),
-              m.result().steps(),
-              m.result().tokens(),
-              m.why()));
+      TrainedRound r = m.result();
+exchange.wasted(new Decision.Wasted(self, slot.incarnation(), m.round(), r.steps(), r.tokens(), m.why()));
     }
   }
 
@@ -541,8 +510,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private Behavior<WorkerMessage> leave(WorkerExchange.Departure why) {
     leaving = exchange.beginLeaving(why);
     if (!leaving) {
-      deregister(null);
-      return Behaviors.stopped();
+      return quit();
     }
     if (encoder != null) {
       encoder.sendAll();
@@ -561,9 +529,10 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     return encoder != null && encoder.holdsBack();
   }
 
-  private void deregister(@Nullable String failure) {
-    deregister(failure, null);
-  }
+  private Behavior<WorkerMessage> quit() {
+deregister(null, null);
+return Behaviors.stopped();
+}
 
   private void deregister(@Nullable String failure, @Nullable ProcessEnd process) {
     PeerId self = slot.id();
@@ -578,7 +547,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private Behavior<WorkerMessage> onPostStop() {
     if (leaving) {
-      deregister(null); // The node stopped waiting for the last answer.
+      deregister(null, null); // The node stopped waiting for the last answer.
     }
     loops.close();
     progress.close();

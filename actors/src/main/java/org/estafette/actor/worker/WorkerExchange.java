@@ -1,4 +1,6 @@
 package org.estafette.actor.worker;
+import akka.actor.typed.javadsl.ActorContext;
+import java.util.function.DoubleSupplier;
 
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
@@ -11,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * its messages. {@link TrainingActor} calls it, and it never calls the actor.
  */
 sealed interface WorkerExchange permits ServerExchange, PeerExchange {
-  /** Handles a message that only this kind of worker receives; ignores others. */
+  /** What an exchange uses of its worker's actor. */
+record Parts(ActorContext<WorkerMessage> context, WorkerSetup setup, ServerRegistration server, WorkerSlot slot, LocalEffects local, WorkerFaults faults, WorkerInbox inbox, DoubleSupplier clock) {}
+
+/** Handles a message that only this kind of worker receives; ignores others. */
   void onMessage(WorkerMessage message);
 
   /** Whether there is a participant; there is none before the worker is registered. */

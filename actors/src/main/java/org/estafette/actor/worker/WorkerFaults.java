@@ -63,19 +63,16 @@ final class WorkerFaults {
    * @param schedule schedules a message, after which {@link #report} is called
    */
   void on(WorkerMessage.InjectFault m, BiConsumer<WorkerMessage, Duration> schedule) {
-    NodeFaults faults = activeFaults;
-    if (faults == null) {
+    if (activeFaults == null) {
       return; // The configuration does not allow faults.
     }
     Fault fault = FaultFormat.parse(m.fault());
-    switch (fault) {
-      case Fault.KillDriver k -> killDriver.run();
-      default -> {
-        faults.begin(m.id(), fault, m.left(), m.seed());
-        schedule.accept(
-            new WorkerMessage.FaultOver(m.id()), Duration.ofNanos((long) (m.left() * 1e9)));
-      }
-    }
+    if (fault instanceof Fault.KillDriver) {
+killDriver.run();
+} else {
+activeFaults.begin(m.id(), fault, m.left(), m.seed());
+schedule.accept(new WorkerMessage.FaultOver(m.id()), Duration.ofNanos((long) (m.left() * 1e9)));
+}
   }
 
   /** How many times a fault has taken effect at this node since the last report. */
@@ -84,16 +81,14 @@ final class WorkerFaults {
   }
 
   double frozenFor() {
-    NodeFaults faults = activeFaults;
     PeerId me = self;
-    return faults == null || me == null ? 0 : faults.frozenFor(me);
+    return activeFaults == null || me == null ? 0 : activeFaults.frozenFor(me);
   }
 
   /** Whether a control message gets through; false if an injected partition drops it. */
   boolean passes(PeerId to) {
-    NodeFaults faults = activeFaults;
     PeerId me = self;
-    return faults == null || me == null || !faults.cut(me, to);
+    return activeFaults == null || me == null || !activeFaults.cut(me, to);
   }
 
   /**
@@ -104,19 +99,18 @@ final class WorkerFaults {
    * @param over whether the round is over, which ends the waiting
    */
   void afterStep(long nanos, BooleanSupplier over) {
-    NodeFaults faults = activeFaults;
     PeerId me = self;
-    if (faults == null || me == null) {
+    if (activeFaults == null || me == null) {
       return;
     }
-    double slowness = faults.slowness(me);
+    double slowness = activeFaults.slowness(me);
     if (slowness > 1) {
       long until = System.nanoTime() + (long) (nanos * (slowness - 1));
       while (!over.getAsBoolean() && System.nanoTime() - until < 0) {
         LockSupport.parkNanos(Math.min(MAX_PARK_NANOS, until - System.nanoTime()));
       }
     }
-    while (!over.getAsBoolean() && faults.frozenFor(me) > 0) {
+    while (!over.getAsBoolean() && activeFaults.frozenFor(me) > 0) {
       LockSupport.parkNanos(MAX_PARK_NANOS);
     }
   }
@@ -127,10 +121,9 @@ final class WorkerFaults {
    * @return whether it was changed
    */
   boolean corrupt(Lease delta) {
-    NodeFaults faults = activeFaults;
     PeerId me = self;
     List<Fault.Corruption> corruptions =
-        faults == null || me == null ? List.of() : faults.corruptions(me);
+        activeFaults == null || me == null ? List.of() : activeFaults.corruptions(me);
     corruptions.forEach(corruption -> corruption.apply(delta.vector()));
     return !corruptions.isEmpty();
   }

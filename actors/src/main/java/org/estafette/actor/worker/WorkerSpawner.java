@@ -1,4 +1,5 @@
 package org.estafette.actor.worker;
+import akka.actor.typed.Behavior;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -60,15 +61,11 @@ public final class WorkerSpawner {
    */
   static ActorRef<WorkerMessage> start(
       ActorContext<?> context, WorkerSetup setup, String name, int failuresBefore) {
-    if (setup.config().withoutServer()) {
-      MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
-          .choose(() -> ConfiguredMailbox.create(setup.config()));
-    }
-    return setup.config().withoutServer()
-        ? context.spawn(
-            TrainingActor.create(setup, failuresBefore),
-            name,
-            MailboxSelector.fromConfig("estafette-update-mailbox"))
-        : context.spawn(TrainingActor.create(setup, failuresBefore), name);
-  }
+    Behavior<WorkerMessage> worker = TrainingActor.create(setup, failuresBefore);
+if (!setup.config().withoutServer()) {
+return context.spawn(worker, name);
+}
+MailboxRegistry.get(Adapter.toClassic(context.getSystem())).choose(() -> ConfiguredMailbox.create(setup.config()));
+return context.spawn(worker, name, MailboxSelector.fromConfig("estafette-update-mailbox"));
+}
 }

@@ -12,7 +12,6 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.server.Admissions;
 import org.estafette.actor.server.ModelSource;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.ServerDriver;
@@ -53,7 +52,7 @@ public final class RegionDriver implements ModelSource {
   private final Logger log;
   private final RunActor.Setup setup;
   private final WorkerRegistry workers;
-  private final Admissions run;
+  private final ModelSource.Run run;
   private final ServerDriver global;
   private final Map<String, Region> regions = new LinkedHashMap<>();
 
@@ -94,7 +93,7 @@ public final class RegionDriver implements ModelSource {
     this.setup = from.actor();
     this.workers = from.workers();
     this.run = from.run();
-    this.global = new ServerDriver(from.context(), from.pausable(), setup, workers);
+    this.global = new ServerDriver(from);
     for (String name : names) {
       regions.put(name, new Region(name, PeerId.subserver(regions.size())));
     }
@@ -146,27 +145,20 @@ public final class RegionDriver implements ModelSource {
       return;
     }
     region.members.put(worker.id(), worker);
-    setup
-        .log()
-        .live()
-        .exchanges(
-            worker.id().toString(), List.of(region.id.toString()), setup.start().generation());
+    long generation = setup.start().generation();
+setup.live().exchanges(worker.id().toString(), List.of(region.id.toString()), generation);
     RegisteredWorker server = Objects.requireNonNull(workers.find(region.id));
-    worker
-        .actor()
-        .tell(
+    worker.tell(
             new WorkerMessage.Registered(
                 worker.id().slot(),
-                worker.incarnation(),
-                setup.start().generation(),
-                server.endpoint(),
+                worker.incarnation(), generation, server.endpoint(),
                 List.of()));
   }
 
   @Override
   public void joined(RegisteredWorker worker) {
     if (!worker.id().isSubserver()) {
-      setup.log().monitor().decided(now(), new Decision.Joined(worker.id(), worker.incarnation()));
+      setup.monitor().decided(setup.now(), new Decision.Joined(worker.id(), worker.incarnation()));
     }
   }
 
@@ -183,10 +175,8 @@ public final class RegionDriver implements ModelSource {
           sendAway(member, "region " + region.name + " has lost its server");
         }
       } else if (region.members.remove(worker.id()) != null) {
-        setup
-            .log()
-            .monitor()
-            .decided(now(), new Decision.Left(worker.id(), worker.incarnation(), 0));
+        setup.monitor()
+            .decided(setup.now(), new Decision.Left(worker.id(), worker.incarnation(), 0));
         tellMembers(region);
       }
     }
@@ -198,7 +188,7 @@ public final class RegionDriver implements ModelSource {
   private void sendAway(RegisteredWorker worker, String why) {
     run.sendAway(worker, why);
     away.put(worker.key(), new Away(worker, ticks));
-    worker.actor().tell(new WorkerMessage.RegisterAgain());
+    worker.tell(new WorkerMessage.RegisterAgain());
   }
 
   /**
@@ -218,7 +208,7 @@ public final class RegionDriver implements ModelSource {
     }
     away.values().stream()
         .filter(a -> ticks - a.tick() <= REMINDER_TICKS)
-        .forEach(a -> a.worker().actor().tell(new WorkerMessage.RegisterAgain()));
+        .forEach(a -> a.worker().tell(new WorkerMessage.RegisterAgain()));
   }
 
   private boolean expired(Waiting waiting) {
@@ -234,7 +224,7 @@ public final class RegionDriver implements ModelSource {
                   new WorkerMessage.Address(
                       w.id().slot(), w.incarnation(), w.actor(), w.endpoint()))
               .toList();
-      server.actor().tell(new WorkerMessage.LiveWorkers(setup.start().generation(), live));
+      server.tell(new WorkerMessage.LiveWorkers(setup.start().generation(), live));
     }
   }
 
@@ -256,7 +246,7 @@ public final class RegionDriver implements ModelSource {
                 + region.name);
       }
     }
-    setup.log().live().awaiting(String.join("; ", awaited));
+    setup.live().awaiting(String.join("; ", awaited));
     changed = false;
   }
 
@@ -291,14 +281,12 @@ public final class RegionDriver implements ModelSource {
     away.values().stream()
         .map(Away::worker)
         .filter(w -> w.id().slot() == m.slot() && w.incarnation() == m.incarnation())
-        .forEach(w -> w.actor().tell(new WorkerMessage.RegisterAgain()));
+        .forEach(w -> w.tell(new WorkerMessage.RegisterAgain()));
     for (Region region : regions.values()) {
       RegisteredWorker server = workers.find(region.id);
       if (server != null && region.members.containsKey(new PeerId(m.slot()))) {
         tellMembers(region); // With each pull, so that a lost list is made up for.
-        server
-            .actor()
-            .tell(
+        server.tell(
                 new WorkerMessage.NeighbourPull(
                     m.run(),
                     m.slot(),
@@ -326,40 +314,25 @@ public final class RegionDriver implements ModelSource {
       Header h =
           new Header(setup.start().run(), worker.id(), worker.incarnation(), 0, 0, 0, p.round());
       if (p.refusal() != null) {
-        setup.log().monitor().decided(now(), new Decision.Refused(h, p.refusal(), p.detail()));
+        setup.monitor().decided(setup.now(), new Decision.Refused(h, p.refusal(), p.detail()));
       } else {
         RoundReport report = new RoundReport(p.steps(), p.tokens(), p.seconds(), p.meanLoss(), 0);
-        setup
-            .log()
-            .monitor()
-            .appliedBySubserver(
-                now(),
-                new Decision.Applied(h, report, Math.max(0, p.staleness()), p.weight(), 0, false));
+        var applied = new Decision.Applied(h, report, Math.max(0, p.staleness()), p.weight(), 0, false);
+setup.monitor().appliedBySubserver(setup.now(), applied);
       }
     }
     for (RegionReport.Note note : m.notes()) {
       PeerId worker = new PeerId(note.worker());
       if (region.members.containsKey(worker)) {
-        setup
-            .log()
-            .monitor()
-            .workers()
-            .noted(new Metric.WorkerEvent(now(), worker.toString(), note.kind(), note.text()));
+        var event = new Metric.WorkerEvent(setup.now(), worker.toString(), note.kind(), note.text());
+setup.monitor().workers().noted(event);
       }
     }
     ServerMessage.OpenRound open = m.open();
-    setup
-        .log()
-        .monitor()
-        .stepped(
-            region.id,
-            open.round(),
-            new UnpushedSteps(open.steps(), open.tokens(), open.meanLoss(), now()));
+    var steps = new UnpushedSteps(open.steps(), open.tokens(), open.meanLoss(), setup.now());
+setup.monitor().stepped(region.id, open.round(), steps);
   }
 
-  private double now() {
-    return setup.log().clock().getAsDouble();
-  }
 
   @Override
   public boolean finished() {
@@ -412,7 +385,7 @@ public final class RegionDriver implements ModelSource {
       region.waitingWorkers.values().forEach(w -> w.registration().worker().tell(over));
       // A run that was resumed at its end has admitted nobody.
       if (!region.pushed && admitted != null) {
-        setup.log().monitor().gaps().awaited(List.of(List.of(region.id)), 0);
+        setup.monitor().gaps().awaited(List.of(List.of(region.id)), 0);
         log.warn(
             "region {} has pushed nothing since the run started or resumed, so the model has not"
                 + " learned from its shards; workers.await-nodes waits for its nodes, and a lower"

@@ -113,20 +113,7 @@ final class RegionExchange implements AutoCloseable {
   void on(WorkerMessage message) {
     switch (message) {
       case WorkerMessage.LiveWorkers m -> onMembers(m.live());
-      case WorkerMessage.NeighbourPull m -> {
-        Header h =
-            new Header(
-                m.run(),
-                new PeerId(m.slot()),
-                m.incarnation(),
-                m.sequence(),
-                m.generation(),
-                m.version(),
-                m.round());
-        if (isMember(h)) {
-          tell(new Event.Received(new Pull(h, m.secondsPerStep(), m.round() != 0), now()));
-        }
-      }
+      case WorkerMessage.NeighbourPull m when isMember(m.header()) -> tell(new Event.Received(new Pull(m.header(), m.secondsPerStep(), m.round() != 0), now()));
       case WorkerMessage.Ping m -> {
         Traffic.Count count = Objects.requireNonNull(traffic.get());
         run.tell(
