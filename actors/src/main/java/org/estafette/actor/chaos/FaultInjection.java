@@ -1,8 +1,7 @@
 package org.estafette.actor.chaos;
-import akka.actor.typed.Behavior;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
@@ -83,7 +83,6 @@ public final class FaultInjection implements FaultHooks {
     return activeFaults;
   }
 
-
   public void processes(ProcessKiller killer) {
     processes = killer;
   }
@@ -103,8 +102,6 @@ public final class FaultInjection implements FaultHooks {
     hosts = all;
     hostsOfWorkers = ofWorkers;
   }
-
-
 
   Set<String> guests() {
     return guests.get();
@@ -142,8 +139,10 @@ public final class FaultInjection implements FaultHooks {
       ResumePosition position,
       TensorPort port,
       long first) {
-    Behavior<FaultCoordinator.Message> behavior = Actors.withTimers((own, timers) -> new FaultCoordinator(own, timers, this, clock, position, port, first));
-coordinator.complete(context.spawn(behavior, "faults"));
+    Behavior<FaultCoordinator.Message> behavior =
+        Actors.withTimers(
+            (own, timers) -> new FaultCoordinator(own, timers, this, clock, position, port, first));
+    coordinator.complete(context.spawn(behavior, "faults"));
   }
 
   /** Ends all faults: the node shuts down. */

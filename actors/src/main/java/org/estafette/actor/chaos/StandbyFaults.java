@@ -1,11 +1,10 @@
 package org.estafette.actor.chaos;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.RootActorPath;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Member;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.training.config.faultplan.FaultFormat;
 

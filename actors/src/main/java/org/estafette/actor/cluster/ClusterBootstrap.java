@@ -1,9 +1,7 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -13,12 +11,12 @@ import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.JoinSeedNodes;
 import akka.cluster.typed.SelfUp;
-import akka.cluster.typed.Subscribe;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.HostPort;
@@ -113,10 +111,10 @@ final class ClusterBootstrap {
       Cluster.get(context.getSystem()).manager().tell(new JoinSeedNodes(addresses));
     }
     return lookAgain(lastProblem);
-}
+  }
 
-private Behavior<Message> lookAgain(String problem) {
-lastProblem = problem;
+  private Behavior<Message> lookAgain(String problem) {
+    lastProblem = problem;
     context.scheduleOnce(LOOKUP_INTERVAL, context.getSelf(), new LookUp());
     return Behaviors.same();
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.estafette.actor.discovery.AddressAliases;
 import org.estafette.actor.discovery.AddressProbe;
 import org.estafette.actor.discovery.AddressSource;
@@ -22,6 +23,7 @@ import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.ProbeResult;
 import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.config.section.SecuritySection;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +57,7 @@ final class ClusterSearch {
   private boolean welcomed;
 
   ClusterSearch(
-      ActorContext<NodeMessage> context,
-      TimerScheduler<NodeMessage> timers, WorkerRole owner) {
+      ActorContext<NodeMessage> context, TimerScheduler<NodeMessage> timers, WorkerRole owner) {
     this.context = context;
     this.timers = timers;
     this.owner = owner;
@@ -87,18 +88,14 @@ final class ClusterSearch {
     }
   }
 
-  private void lookForServer() {
-    if (plan.access().route().ofTask()) {
-      ServiceLookup.refresh(context.getSystem());
-    }
-  }
-
   /** Looks up addresses in the background and sends the result to the actor. */
   void lookUp() {
     if (found) {
       return;
     }
-    lookForServer();
+    if (plan.access().route().ofTask()) {
+      ServiceLookup.refresh(context.getSystem());
+    }
     boolean names = diagnosed;
     CompletableFuture<NodeMessage> pending =
         CompletableFuture.supplyAsync(
@@ -139,16 +136,12 @@ final class ClusterSearch {
     // A task has the coordinator's own keys, so a handshake fails only if that has died.
     if (!checkingTls && !plan.access().route().ofTask()) {
       checkingTls = true;
-      TlsDiagnosis.watch(
-          context.getSystem(),
-          config.network().security(),
-          seeds.getFirst(),
-          // Keys that the node has found by itself were those of a run that has ended since.
-          why ->
-              owner.failed(
-                  config.isSet("security.keys") || config.network().security().open()
-                      ? new ConfigException(why)
-                      : JoinException.temporary(why)));
+      SecuritySection security = config.network().security();
+      // Keys that the node has found by itself were those of a run that has ended since.
+      boolean given = config.isSet("security.keys") || security.open();
+      Consumer<String> refused =
+          why -> owner.failed(given ? new ConfigException(why) : JoinException.temporary(why));
+      new TlsDiagnosis(context.getSystem(), security, seeds.getFirst(), refused).watch();
     }
   }
 

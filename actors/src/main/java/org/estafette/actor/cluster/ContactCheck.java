@@ -77,8 +77,8 @@ final class ContactCheck {
       Consumer<String> lost) {
     Runnable checking =
         () -> {
-          ContactCheck check =
-              new ContactCheck(new OfMember(system, host, server), System::currentTimeMillis);
+          Senses senses = new OfMember(system, host, LocalAddress.isOwn(host), server);
+          ContactCheck check = new ContactCheck(senses, System::currentTimeMillis);
           try {
             String why;
             do {
@@ -126,20 +126,10 @@ final class ContactCheck {
     return "";
   }
 
-  private static final class OfMember implements Senses {
-    private final ActorSystem<?> system;
-    private final String host;
-    private final Supplier<ActorRef<ServerMessage>> server;
-
-    /** Behind NAT, a node advertises an address that its machine never has. */
-    private final boolean wasOwn;
-
-    OfMember(ActorSystem<?> system, String host, Supplier<ActorRef<ServerMessage>> server) {
-      this.system = system;
-      this.host = host;
-      this.server = server;
-      this.wasOwn = LocalAddress.isOwn(host);
-    }
+  /** Behind NAT, {@code wasOwn} is false: a node advertises an address that its machine lacks. */
+  private record OfMember(
+      ActorSystem<?> system, String host, boolean wasOwn, Supplier<ActorRef<ServerMessage>> server)
+      implements Senses {
 
     @Override
     public boolean addressGone() {

@@ -168,7 +168,7 @@ public final class Coordinator extends Role implements AutoCloseable {
 
   @Override
   void started(Node started) {
-    server.manage(started, hosted.live(), hosted.control(), threads, plan.wholeWorkers());
+    server.manage(started, hosted.log().live(), hosted.control(), threads, plan.wholeWorkers());
     managed.complete(null);
   }
 
@@ -190,19 +190,17 @@ public final class Coordinator extends Role implements AutoCloseable {
     NodeFacts facts = LocalFacts.of(plan.parts(), "same process", false);
 
     for (int i = 0; i < plan.wholeWorkers(); i++) {
-      WorkerSpawner.spawn(
-          guardian,
-          NodeExtension.placed(
-              new WorkerSetup(
-                  "local-" + i,
-                  i,
-                  plan.run(),
-                  plan.parts(),
-                  server.port,
-                  threads,
-                  facts,
-                  WorkerListener.NONE),
-              true));
+      WorkerSetup worker =
+          new WorkerSetup(
+              "local-" + i,
+              i,
+              plan.run(),
+              plan.parts(),
+              server.port,
+              threads,
+              facts,
+              WorkerListener.NONE);
+      WorkerSpawner.spawn(guardian, NodeExtension.placed(worker, true));
     }
 
     if (plan.localWorkers() > 0) {
@@ -289,7 +287,7 @@ public final class Coordinator extends Role implements AutoCloseable {
   }
 
   public RunMonitor.Snapshot now() {
-    return hosted.monitor().now();
+    return hosted.log().monitor().now();
   }
 
   /** Asks the run to checkpoint and end; {@link #result} follows. */
@@ -321,7 +319,7 @@ public final class Coordinator extends Role implements AutoCloseable {
   }
 
   public RunView view() {
-    return hosted.live();
+    return hosted.log().live();
   }
 
   public RunControl control() {

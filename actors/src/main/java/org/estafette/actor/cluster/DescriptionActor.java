@@ -1,5 +1,4 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.ActorSelection;
 import akka.actor.typed.ActorRef;
@@ -10,6 +9,7 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
@@ -26,7 +26,8 @@ final class DescriptionActor {
 
   static Behavior<ServerMessage> create(RunDescription description) {
     return Behaviors.receive(ServerMessage.class)
-        .onMessage(ServerMessage.DescribeRun.class, Actors.staying(m -> m.replyTo().tell(description)))
+        .onMessage(
+            ServerMessage.DescribeRun.class, Actors.staying(m -> m.replyTo().tell(description)))
         .build();
   }
 

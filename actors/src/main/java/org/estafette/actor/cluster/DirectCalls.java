@@ -112,15 +112,9 @@ final class DirectCalls {
 
   /** Answers {@link #OFFER} for paired machines, which so never get a key of the cluster. */
   static byte[] onlyGuests(Caller caller, byte[] request) throws IOException {
-    String seen = caller.address().getHostAddress();
-    return write(
-        new Offer(
-            seen,
-            "the run keeps paired machines as guests (it needs --set gateway.machines-direct=true)",
-            null,
-            null,
-            0,
-            false));
+    String why =
+        "the run keeps paired machines as guests (it needs --set gateway.machines-direct=true)";
+    return write(new Offer(caller.address().getHostAddress(), why, null, null, 0, false));
   }
 
   private Offer offer(Caller caller, boolean granted) {

@@ -1,11 +1,9 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
@@ -21,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.estafette.actor.control.Actors;
 import org.estafette.training.checkpoint.HeartbeatFile;
 
 /**
@@ -113,11 +112,11 @@ final class Downing {
    */
   static Behavior<Tick> create(Supplier<Optional<Duration>> heartbeat, Duration dead) {
     return Actors.withTimers((context, timers) -> {
-Downing downing = new Downing(context, heartbeat, dead);
-context.spawn(Heartbeats.create(), "heartbeats");
-timers.startTimerWithFixedDelay(new Tick(), TICK);
-return Actors.handling(_ -> downing.decide());
-});
+      Downing downing = new Downing(context, heartbeat, dead);
+      context.spawn(Heartbeats.create(), "heartbeats");
+      timers.startTimerWithFixedDelay(new Tick(), TICK);
+      return Actors.handling(_ -> downing.decide());
+    });
   }
 
   private void decide() {

@@ -54,10 +54,8 @@ final class DowningWait {
       return;
     }
     try {
-      system
-          .scheduler()
-          .scheduleOnce(
-              POLL_INTERVAL, () -> poll(before, until, dead, then), system.executionContext());
+      Runnable again = () -> poll(before, until, dead, then);
+      system.scheduler().scheduleOnce(POLL_INTERVAL, again, system.executionContext());
     } catch (IllegalStateException e) {
       then.run(); // The scheduler has ended with the actor system.
     }

@@ -1,5 +1,4 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.protocol.ControlMessage;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;

@@ -1,15 +1,14 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.protocol.FileMessage;
 import org.estafette.training.files.FileSource;
 
@@ -21,11 +20,11 @@ final class FileActor {
   private FileActor() {}
 
   static void spawn(ActorContext<?> guardian, FileSource files) {
-    Behavior<FileMessage.Read> serving = Actors.handling(read -> read.replyTo().tell(answer(files, read)));
-// Not on the threads for checkpoints and validation, which may be busy for minutes.
+    Behavior<FileMessage.Read> serving =
+        Actors.handling(read -> read.replyTo().tell(answer(files, read)));
+    // Not on the threads for checkpoints and validation, which may be busy for minutes.
     guardian.spawn(serving, NAME, DispatcherSelector.blocking());
   }
-
 
   private static FileMessage.Piece answer(FileSource files, FileMessage.Read read) {
     try {

@@ -10,15 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.control.EventLog;
-import org.estafette.actor.host.Hosts;
-import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.server.RunResult;
-import org.estafette.training.config.RunConfig;
-import org.estafette.training.files.FileSource;
 import org.estafette.training.invitation.Invitation;
-import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,30 +20,11 @@ import org.jspecify.annotations.Nullable;
  * the node.
  */
 final class GatewayRole extends Role {
-  private final RunConfig config;
-  private final TensorPort tensors;
-  private final Hosts hosts;
-  private final FileSource files;
-  private final CompletableFuture<RunResult> result;
-  private final CompletableFuture<ActorRef<ServerMessage>> server = new CompletableFuture<>();
   private final CompletableFuture<InvitedNodesPort> invited = new CompletableFuture<>();
 
   // Guarded by this role.
   private @Nullable GatewayPorts ports;
   private boolean closed;
-
-  GatewayRole(
-      RunConfig config,
-      TensorPort tensors,
-      Hosts hosts,
-      FileSource files,
-      CompletableFuture<RunResult> result) {
-    this.config = config;
-    this.tensors = tensors;
-    this.hosts = hosts;
-    this.files = files;
-    this.result = result;
-  }
 
   @Override
   List<String> clusterRoles() {
@@ -58,24 +32,20 @@ final class GatewayRole extends Role {
   }
 
   /** Opens the gateway in the background, if the run has one, when the run's actor starts here. */
-  synchronized void serve(
-      ActorContext<?> guardian, RunDescription description, Path folder, EventLog log) {
-    ActorRef<Receptionist.Listing> finder = guardian.spawn(serverFinder(), "gateway");
+  synchronized void serve(ActorContext<?> guardian, GatewayRun run, Path folder) {
+    ActorRef<Receptionist.Listing> finder = guardian.spawn(serverFinder(run.server()), "gateway");
     guardian.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, finder));
-    GatewayRun run =
-        new GatewayRun(
-            config, description, guardian.getSystem(), server, tensors, hosts, files, log, result);
     ports = new GatewayPorts(run);
     if (closed) {
       ports.close();
     }
     InvitedNodesPort nodes = new InvitedNodesPort(run, ports);
     invited.complete(nodes);
-    if (config.network().gateway().machines()) {
+    if (run.config().network().gateway().machines()) {
       PairedMachinesPort machines = new PairedMachinesPort(run, ports);
       Thread.ofPlatform().name("estafette-machines").daemon().start(machines::serve);
     }
-    if (config.network().gateway().enabled()) {
+    if (run.config().network().gateway().enabled()) {
       Thread.ofPlatform().name("estafette-gateway").daemon().start(() -> nodes.serve(folder));
     } else {
       // An earlier run with the same --keys may have certified nodes that were invited only to it.
@@ -83,7 +53,8 @@ final class GatewayRole extends Role {
     }
   }
 
-  private Behavior<Receptionist.Listing> serverFinder() {
+  private static Behavior<Receptionist.Listing> serverFinder(
+      CompletableFuture<ActorRef<ServerMessage>> server) {
     return Behaviors.receiveMessage(listing -> {
       // After a failover, the previous server may still be listed.
       listing.getServiceInstances(ServerMessage.KEY).stream()

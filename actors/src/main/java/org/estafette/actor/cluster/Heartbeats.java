@@ -1,11 +1,9 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterHeartbeatReceiver;
 import akka.cluster.ClusterHeartbeatSender.Heartbeat;
@@ -21,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.actor.control.Actors;
 
 /**
  * Feeds Akka's failure detector in place of Akka's own heartbeats, so that only the paths to the
@@ -75,11 +74,11 @@ final class Heartbeats {
 
   static Behavior<Object> create() {
     return Actors.withTimers((context, timers) -> {
-          Heartbeats heartbeats = new Heartbeats(context);
-          timers.startTimerWithFixedDelay(
-              new Tick(), context.getSystem().settings().config().getDuration(DETECTOR + INTERVAL));
-          return Actors.handling(heartbeats::on);
-});
+      Heartbeats heartbeats = new Heartbeats(context);
+      timers.startTimerWithFixedDelay(
+          new Tick(), context.getSystem().settings().config().getDuration(DETECTOR + INTERVAL));
+      return Actors.handling(heartbeats::on);
+    });
   }
 
   private void on(Object message) {

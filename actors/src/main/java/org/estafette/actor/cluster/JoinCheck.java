@@ -88,26 +88,17 @@ public final class JoinCheck {
     step = "keys";
     WorkerRole.Plan plan = KeySearch.complete(given);
     step = "coordinator";
-    Settings settings = plan.overrides().withOption("--host", "cluster.host", plan.access().host());
+    String host = plan.access().host();
+    Settings settings = plan.overrides().withOption("--host", "cluster.host", host);
     RunConfig own = Request.of(settings).resolve();
     ActorSystem<Void> system =
         NodeActorSystem.start(
-            Behaviors.empty(),
-            own,
-            plan.access().host(),
-            plan.access().port(),
-            List.of(WorkerRole.CLUSTER_ROLE));
+            Behaviors.empty(), own, host, plan.access().port(), List.of(WorkerRole.CLUSTER_ROLE));
     try {
-      RunDescription run =
-          describe(
-              system,
-              HostPort.parse(plan.access().join()).orElseThrow(),
-              plan.access().host(),
-              own);
+      HostPort target = HostPort.parse(plan.access().join()).orElseThrow();
+      RunDescription run = describe(system, target, host, own);
       entered = true;
-      report(
-          true,
-          run.title() + " answers as " + run.address() + " and reaches " + plan.access().host());
+      report(true, run.title() + " answers as " + run.address() + " and reaches " + host);
       release(run);
       step = "keys";
       String keys =
@@ -121,7 +112,7 @@ public final class JoinCheck {
               ? "the cluster is open: neither this node nor the run uses keys"
               : "the run accepts this node's keys");
       step = "route";
-      MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
+      MemberRoute.Found route = new MemberRoute(system, run, plan.access().route()).find(own);
       report(true, route.text());
       step = "tensors";
       report(true, TensorTrial.run(run, route.channel(run, settings, plan.offer().key()), own));

@@ -1,5 +1,4 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -10,19 +9,14 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.ClusterEvent;
 import akka.cluster.MemberStatus;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Subscribe;
-import akka.japi.function.Function;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.DownedNode;
-import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
@@ -59,8 +53,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   }
 
   private JoiningActor(
-      ActorContext<NodeMessage> context,
-      TimerScheduler<NodeMessage> timers, WorkerRole owner) {
+      ActorContext<NodeMessage> context, TimerScheduler<NodeMessage> timers, WorkerRole owner) {
     super(context);
     context.setLoggerName(JoiningActor.class); // The search writes to the same log.
     this.owner = owner;
@@ -70,8 +63,11 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     this.search = new ClusterSearch(context, timers, owner);
     this.downing = new DowningWait(context.getSystem());
     Actors.followService(context, ServerMessage.KEY, NodeMessage.Servers::new);
-Actors.followCluster(context, ClusterEvent.MemberRemoved.class, e -> new NodeMessage.MemberLeft(e.member().address(), isOwnRemoval(e)));
-Actors.followCluster(context, ClusterEvent.MemberUp.class, _ -> new NodeMessage.MemberUp());
+    Actors.followCluster(
+        context,
+        ClusterEvent.MemberRemoved.class,
+        e -> new NodeMessage.MemberLeft(e.member().address(), isOwnRemoval(e)));
+    Actors.followCluster(context, ClusterEvent.MemberUp.class, _ -> new NodeMessage.MemberUp());
     ActorRef<NodeMessage> self = context.getSelf();
     context.spawnAnonymous(FailoverNotice.standby(why -> self.tell(new NodeMessage.RunOver(why))));
     WorkerSpawner.subscribe(
@@ -116,7 +112,6 @@ Actors.followCluster(context, ClusterEvent.MemberUp.class, _ -> new NodeMessage.
             })
         .build();
   }
-
 
   private Behavior<NodeMessage> orFail(@Nullable Throwable why) {
     return why == null ? this : fail(why);
@@ -217,7 +212,8 @@ Actors.followCluster(context, ClusterEvent.MemberUp.class, _ -> new NodeMessage.
       return cannotTakePart(e);
     }
     String keys =
-        KeyDifference.between(described.keys(), config.network().security(), owner.source.toString());
+        KeyDifference.between(
+            described.keys(), config.network().security(), owner.source.toString());
     if (!keys.isEmpty()) {
       return cannotTakePart(new ConfigException(keys));
     }

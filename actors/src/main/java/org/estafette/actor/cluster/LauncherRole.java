@@ -1,13 +1,12 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.receptionist.Receptionist;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.training.config.RunConfig;

@@ -1,11 +1,9 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.ClusterDomainEvent;
@@ -13,11 +11,11 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.InternalClusterAction.SendGossipTo;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.typed.Subscribe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.StreamSupport;
+import org.estafette.actor.control.Actors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +53,10 @@ final class LeaderGossip {
 
   static Behavior<?> create() {
     return Actors.<Signal>withTimers((context, timers) -> {
-LeaderGossip gossip = new LeaderGossip(context.getSystem(), timers);
-Actors.followCluster(context, ClusterDomainEvent.class, _ -> Signal.CHANGED);
-return Actors.handling(gossip::on);
-});
+      LeaderGossip gossip = new LeaderGossip(context.getSystem(), timers);
+      Actors.followCluster(context, ClusterDomainEvent.class, _ -> Signal.CHANGED);
+      return Actors.handling(gossip::on);
+    });
   }
 
   private void on(Signal signal) {

@@ -1,5 +1,4 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -11,6 +10,7 @@ import akka.actor.typed.receptionist.ServiceKey;
 import akka.cluster.typed.Cluster;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.protocol.ControlMessage;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,8 @@ final class ManagementLocator {
         Behaviors.setup(context -> {
           context.getSystem().receptionist().tell(Receptionist.register(KEY, context.getSelf()));
           return Behaviors.receive(Message.class)
-              .onMessage(Locate.class, Actors.staying(m -> m.replyTo().tell(new Located(url, host))))
+              .onMessage(
+                  Locate.class, Actors.staying(m -> m.replyTo().tell(new Located(url, host))))
               .build();
         });
     system.systemActorOf(announcer, "estafette-management-announcer", Props.empty());
@@ -69,7 +70,10 @@ final class ManagementLocator {
                     m.all().forEach(announcer -> announcer.tell(new Locate(context.getSelf())));
                     return Behaviors.same();
                   })
-              .onMessage(Located.class, Actors.staying(m -> location.set(ManagedNode.Elsewhere.from(own, m.url(), m.host()))))
+              .onMessage(
+                  Located.class,
+                  Actors.staying(
+                      m -> location.set(ManagedNode.Elsewhere.from(own, m.url(), m.host()))))
               .build();
         });
     system.systemActorOf(reader, "estafette-management-locator", Props.empty());

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decides how the tensors of a node travel once it can talk to the coordinator as a member. */
-final class MemberRoute {
+record MemberRoute(ActorSystem<?> system, RunDescription run, RouteRequest request) {
   static final String FORCED = "of --route tls";
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberRoute.class);
@@ -27,8 +27,6 @@ final class MemberRoute {
 
   /** A node that has not taken part yet ends if its busy coordinator misses all of them. */
   private static final int ATTEMPTS = 3;
-
-  private MemberRoute() {}
 
   /**
    * A route that works.
@@ -60,14 +58,13 @@ final class MemberRoute {
    * @throws RouteChange if the node is to be a guest
    * @throws JoinException if no route works
    */
-  static Found find(
-      ActorSystem<?> system, RunDescription run, RouteRequest request, RunConfig own) {
+  Found find(RunConfig own) {
     if (request.mode() == RouteRequest.Mode.TLS) {
-      throw throughGateway(system, run, request, FORCED);
+      throw throughGateway(FORCED);
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        return direct(system, run, request, own);
+        return direct(own);
       } catch (IOException e) {
         if (attempt == ATTEMPTS || Thread.currentThread().isInterrupted()) {
           throw JoinException.temporary(String.valueOf(e.getMessage()));
@@ -77,10 +74,8 @@ final class MemberRoute {
     }
   }
 
-  private static Found direct(
-      ActorSystem<?> system, RunDescription run, RouteRequest request, RunConfig own)
-      throws IOException {
-    int term = reserve(system, run, request);
+  private Found direct(RunConfig own) throws IOException {
+    int term = reserve();
     if (run.server().onThisMachine()) {
       return new Found(0, term, "shared memory");
     }
@@ -88,33 +83,28 @@ final class MemberRoute {
     PacketSize size = PacketSize.find(system, run, own);
     LOG.info("probed the packet size in {} ms: {}", (System.nanoTime() - began) / 1_000_000, size);
     if (size.bytes() == 0) {
-      throw throughGateway(system, run, request, size.note());
+      throw throughGateway(size.note());
     }
     return new Found(size.bytes(), term, size.describe(run));
   }
 
-  private static int reserve(ActorSystem<?> system, RunDescription run, RouteRequest request)
-      throws IOException {
+  private int reserve() throws IOException {
     boolean local = run.server().onThisMachine();
     RouteService.Reserved room =
         RouteService.ask(
             system, run.address(), replyTo -> new RouteService.Reserve(local, replyTo));
     if (room.refusal() != null) {
-      throw throughGateway(system, run, request, PlainText.line(room.refusal(), PlainText.REASON));
+      throw throughGateway(PlainText.line(room.refusal(), PlainText.REASON));
     }
     return room.term();
   }
 
   /** How a member ends whose packets have stopped arriving. Blocks. */
-  static RuntimeException blocked(
-      ActorSystem<?> system, RunDescription run, RouteRequest request, PacketSize found) {
-    return found.bytes() > 0
-        ? new RouteChange(found.note(), null)
-        : throughGateway(system, run, request, found.note());
+  RuntimeException blocked(PacketSize found) {
+    return found.bytes() > 0 ? new RouteChange(found.note(), null) : throughGateway(found.note());
   }
 
-  private static RuntimeException throughGateway(
-      ActorSystem<?> system, RunDescription run, RouteRequest request, String why) {
+  private RuntimeException throughGateway(String why) {
     if (request.mode() == RouteRequest.Mode.DIRECT) {
       return noRoute(why, "--route direct rules out TLS");
     }

@@ -1,5 +1,4 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
@@ -108,8 +108,9 @@ public final class Node implements JoinedNode {
       roles.forEach(role -> role.spawn(context));
       return Behaviors.receive(Runnable.class)
           .onAnyMessage(Actors.staying(Runnable::run))
-.onSignal(Terminated.class, Actors.staying(actor -> roles.forEach(r -> r.terminated(actor))))
-.onSignal(PostStop.class, Actors.staying(_ -> stopped.complete(null)))
+          .onSignal(
+              Terminated.class, Actors.staying(actor -> roles.forEach(r -> r.terminated(actor))))
+          .onSignal(PostStop.class, Actors.staying(_ -> stopped.complete(null)))
           .build();
     });
   }

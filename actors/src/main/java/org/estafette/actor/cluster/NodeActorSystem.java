@@ -265,6 +265,11 @@ public final class NodeActorSystem {
     return system.dispatchers().lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
   }
 
+  /** Runs a task that may block after each interval, until the system ends. */
+  static void repeat(ActorSystem<?> system, Duration interval, Runnable task) {
+    system.scheduler().scheduleWithFixedDelay(interval, interval, task, io(system));
+  }
+
   static Stream<Member> members(ActorSystem<?> system) {
     return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false);
   }

@@ -31,7 +31,7 @@ record NodeResources(long run, NodeWork work, TensorPort port) implements AutoCl
       FileSource files,
       Consumer<String> lost) {
     plan.joined().checkHealed(run);
-    MemberRoute.Found route = MemberRoute.find(system, run, plan.access().route(), own);
+    MemberRoute.Found route = new MemberRoute(system, run, plan.access().route()).find(own);
     plan.notices().accept(Notice.of(Label.ROUTE, route.text()));
     NodeWork work = JoinedParts.work(run, plan, files, !run.server().onThisMachine());
     return withPort(

@@ -139,11 +139,13 @@ public final class RejoinLoop implements AutoCloseable {
         }
         boolean wasLost = joined.lostFor().isPresent();
         if (!triesAgain(last, wasLost)) {
-          if (once && last.failure() != null) {
+          if (last.failure() == null) {
+            return;
+          }
+          if (once) {
             awaitHealing(route); // The next process would know nothing of it.
           }
-          end(last);
-          return;
+          throw last.failure();
         }
         joined.lost();
         if (last.failure() == null && !last.interrupted()) {
@@ -219,12 +221,8 @@ public final class RejoinLoop implements AutoCloseable {
   }
 
   private boolean overdue() {
-    return !stays
-        && plan.joined()
-                .lostFor()
-                .orElse(Duration.ZERO)
-                .compareTo(own.network().cluster().rejoinWithin())
-            >= 0;
+    Duration lostFor = plan.joined().lostFor().orElse(Duration.ZERO);
+    return !stays && lostFor.compareTo(own.network().cluster().rejoinWithin()) >= 0;
   }
 
   /**
@@ -271,12 +269,6 @@ public final class RejoinLoop implements AutoCloseable {
       return seconds + " s";
     }
     return seconds % 3600 == 0 ? seconds / 3600 + " h" : seconds / 60 + " min";
-  }
-
-  private static void end(Ending last) {
-    if (last.failure() != null) {
-      throw last.failure();
-    }
   }
 
   private void giveUp(Ending loss) {

@@ -42,9 +42,7 @@ final class RevokedMembers {
                 .filter(m -> !m.status().equals(MemberStatus.down()))
                 .filter(m -> invitations(m, peers).anyMatch(valid.negate()))
                 .forEach(m -> down(system, m));
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(INTERVAL, INTERVAL, check, NodeActorSystem.io(system));
+    NodeActorSystem.repeat(system, INTERVAL, check);
   }
 
   private static Stream<String> invitations(Member member, InvitedPeers peers) {

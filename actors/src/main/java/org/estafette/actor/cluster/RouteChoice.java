@@ -69,14 +69,10 @@ final class RouteChoice implements AutoCloseable {
     if (!invitation.text().equals(Objects.requireNonNull(route.invitation()).text())) {
       redials.reset();
       plan.joined().servers(List.of());
-      plan =
-          plan.via(
-                  invitation.addresses().getFirst().toString(),
-                  plan.access().host(),
-                  plan.overrides())
-              .routed(
-                  new RouteRequest(
-                      route.mode(), invitation, route.ownRun(), route.paired(), route.keys()));
+      String gateway = invitation.addresses().getFirst().toString();
+      var moved =
+          new RouteRequest(route.mode(), invitation, route.ownRun(), route.paired(), route.keys());
+      plan = plan.via(gateway, plan.access().host(), plan.overrides()).routed(moved);
     }
   }
 

@@ -1,17 +1,16 @@
 package org.estafette.actor.cluster;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.AskPattern;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.japi.function.Function;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.protocol.ControlMessage;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.PacketProbe;
@@ -78,22 +77,22 @@ final class RouteService {
   static Behavior<Request> create(long run, RunConfig config, BufferRoom room, Gateway gateway) {
     Semaphore tasks = new Semaphore(MAX_TASKS);
     return Actors.handling(request -> {
-          if (tasks.tryAcquire()) {
-            Thread.startVirtualThread(() -> {
-              try {
-                switch (request) {
-                  case Probe m -> m.replyTo().tell(probe(m, run, config));
-                  case Reserve m ->
-                      m.replyTo()
-                          .tell(room.reserve(m.replyTo().path().address().toString(), m.local()));
-                  case OpenGateway m -> m.replyTo().tell(open(gateway));
-                }
-              } finally {
-                tasks.release();
-              }
-            });
+      if (tasks.tryAcquire()) {
+        Thread.startVirtualThread(() -> {
+          try {
+            switch (request) {
+              case Probe m -> m.replyTo().tell(probe(m, run, config));
+              case Reserve m ->
+                  m.replyTo()
+                      .tell(room.reserve(m.replyTo().path().address().toString(), m.local()));
+              case OpenGateway m -> m.replyTo().tell(open(gateway));
+            }
+          } finally {
+            tasks.release();
           }
-          });
+        });
+      }
+    });
   }
 
   /**

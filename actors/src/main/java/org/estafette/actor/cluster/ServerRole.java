@@ -70,7 +70,7 @@ final class ServerRole extends Role {
   final TensorPort port;
   final Hosts hosts;
   final ServedFiles files;
-  final GatewayRole gateway;
+  final GatewayRole gateway = new GatewayRole();
   final @Nullable FaultInjection faults;
   final CompletableFuture<RunResult> result = new CompletableFuture<>();
 
@@ -84,8 +84,7 @@ final class ServerRole extends Role {
   private final CompletableFuture<ActorRef<ServerMessage>> actor = new CompletableFuture<>();
 
   /** The live state of a run that is hosted on this node. */
-  record Hosted(
-      RunMonitor monitor, Origin origin, PausableClock clock, LiveRun live, RunControl control) {}
+  record Hosted(EventLog log, Origin origin, RunControl control) {}
 
   /**
    * Checks the settings and opens the tensor port.
@@ -125,7 +124,6 @@ final class ServerRole extends Role {
                     new ChannelException("the tensor channel ended: " + why, null)));
     OwnKeys.announce(config.network().security(), Path.of(port.endpoint().directory()));
     this.hosts = new Hosts(port);
-    this.gateway = new GatewayRole(config, port, hosts, files, result);
     this.awake = Platform.current().keepAwake();
   }
 
@@ -155,8 +153,8 @@ final class ServerRole extends Role {
     PausableClock clock = new PausableClock(monitor.now().seconds());
     LiveRun live =
         LiveRunFactory.begin(run, parts.config(), monitor, origin, workers, clock, result);
-    return new Hosted(
-        monitor, origin, clock, live, new ActorRunControl(this::tell, result, faults, clock));
+    RunControl control = new ActorRunControl(this::tell, result, faults, clock);
+    return new Hosted(new EventLog(monitor, live, clock), origin, control);
   }
 
   /**
@@ -178,13 +176,7 @@ final class ServerRole extends Role {
             system.log().debug("cannot access the epoch folder: {}", e.toString());
           }
         };
-    system
-        .scheduler()
-        .scheduleWithFixedDelay(
-            GENERATION_CHECK_INTERVAL,
-            GENERATION_CHECK_INTERVAL,
-            renew,
-            NodeActorSystem.io(system));
+    NodeActorSystem.repeat(system, GENERATION_CHECK_INTERVAL, renew);
     return claim.generation();
   }
 
@@ -195,7 +187,7 @@ final class ServerRole extends Role {
             new RunActor.Setup.Start(run, resume, hosted.origin(), generation, hasWorkers),
             parts,
             port,
-            new EventLog(hosted.monitor(), hosted.live(), hosted.clock()),
+            hosted.log(),
             checkpoints,
             faults == null ? FaultHooks.NONE : faults,
             new RunActor.Setup.Ending(result, salvaging),
@@ -229,7 +221,7 @@ final class ServerRole extends Role {
    * its end.
    */
   void startServices(ActorContext<?> guardian, Hosted hosted, ResumePosition position) {
-    EventLog log = new EventLog(hosted.monitor(), hosted.live(), hosted.clock());
+    EventLog log = hosted.log();
     NodeExtension.Serving serving =
         new NodeExtension.Serving(
             guardian,
@@ -244,8 +236,8 @@ final class ServerRole extends Role {
     Extensions.all(NodeExtension.class).forEach(extension -> extension.serve(serving));
     if (faults != null) {
       faults.reach(hosts, hostsOfWorkers, gateway::guestNames);
-      long lastFault = hosted.live().faults().stream().mapToLong(FaultStatus::id).max().orElse(0);
-      faults.begin(guardian, hosted.clock(), position, port, lastFault + 1);
+      long lastFault = log.live().faults().stream().mapToLong(FaultStatus::id).max().orElse(0);
+      faults.begin(guardian, log.clock(), position, port, lastFault + 1);
     }
     RunDescription description =
         RunDescription.of(
@@ -260,7 +252,19 @@ final class ServerRole extends Role {
         RouteService.NAME);
     guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
     FailoverNotice.announce(guardian, result);
-    gateway.serve(guardian, description, folder(), log);
+    gateway.serve(
+        guardian,
+        new GatewayRun(
+            parts.config(),
+            description,
+            guardian.getSystem(),
+            new CompletableFuture<>(),
+            port,
+            hosts,
+            files,
+            log,
+            result),
+        folder());
   }
 
   /**

@@ -21,7 +21,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.chaos.StandbyFaults;
 import org.estafette.actor.control.Dismissal;
-import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
@@ -150,20 +149,9 @@ public final class StandbyRole extends Role {
   void spawn(ActorContext<Runnable> guardian) {
     Cluster cluster = Cluster.get(guardian.getSystem());
     cluster.manager().tell(new JoinSeedNodes(seeds(cluster)));
-    guardian.spawn(
-        FailoverNotice.standby(why -> {
-          if (!takenOver.isDone()) {
-            endStandby(RunEnd.parse(why));
-          }
-        }),
-        "standby");
+    guardian.spawn(FailoverNotice.standby(why -> endUnlessServing(RunEnd.parse(why))), "standby");
     Dismissal.listen(
-        guardian,
-        _ -> {
-          if (!takenOver.isDone()) {
-            endStandby(new RunEnd.Other("this standby was told to leave"));
-          }
-        });
+        guardian, _ -> endUnlessServing(new RunEnd.Other("this standby was told to leave")));
     if (server.faults != null) {
       StandbyFaults.listen(guardian, server.faults);
     }
@@ -205,12 +193,12 @@ public final class StandbyRole extends Role {
       ServerRole.Hosted hosted =
           server.open(from.monitor(), from.origin(), plan.parts().config().workers().count());
       if (generation > 1) {
-        new EventLog(hosted.monitor(), hosted.live(), hosted.clock())
-            .event(Metric.RunKind.MEMBER, "the server of epoch " + generation + " has taken over");
+        String news = "the server of epoch " + generation + " has taken over";
+        hosted.log().event(Metric.RunKind.MEMBER, news);
       }
       guardian.getSelf().tell(() -> startServices(guardian, hosted, from.position()));
       takenOver.complete(
-          new TakenOver(generation, from.monitor(), hosted.live(), hosted.control()));
+          new TakenOver(generation, from.monitor(), hosted.log().live(), hosted.control()));
       return server.runActor(hosted, from.resume(), generation, false);
     } catch (IOException | RuntimeException e) {
       server.result.completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
@@ -275,6 +263,12 @@ public final class StandbyRole extends Role {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void endUnlessServing(RunEnd end) {
+    if (!takenOver.isDone()) {
+      endStandby(end);
     }
   }
 

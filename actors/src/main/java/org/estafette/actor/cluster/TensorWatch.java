@@ -44,33 +44,21 @@ final class TensorWatch implements AutoCloseable {
   private final PathReports reports = new PathReports();
   private RunDescription run;
 
-  private TensorWatch(
+  /** Begins to watch, and tells {@code blocked} once how the member is to end. */
+  TensorWatch(
       ActorSystem<?> system,
       RunDescription run,
-      NodeResources resources,
+      TensorPort port,
       WorkerRole.Plan plan,
       Consumer<RuntimeException> blocked) {
     this.system = system;
     this.run = run;
-    this.port = resources.port();
+    this.port = port;
     this.plan = plan;
     this.blocked = blocked;
     this.thread = Thread.ofVirtual().name("estafette-tensor-watch").unstarted(this::watch);
-  }
-
-  /**
-   * @param blocked is told once how the member is to end
-   */
-  static TensorWatch start(
-      ActorSystem<?> system,
-      RunDescription run,
-      NodeResources resources,
-      WorkerRole.Plan plan,
-      Consumer<RuntimeException> blocked) {
-    TensorWatch watch = new TensorWatch(system, run, resources, plan, blocked);
-    resources.port().coordinatorAt(run.server());
-    watch.thread.start();
-    return watch;
+    port.coordinatorAt(run.server());
+    thread.start();
   }
 
   private void watch() {
@@ -112,7 +100,7 @@ final class TensorWatch implements AutoCloseable {
         return passed();
       }
       return failed(found.note())
-          ? MemberRoute.blocked(system, run, plan.access().route(), found)
+          ? new MemberRoute(system, run, plan.access().route()).blocked(found)
           : null;
     } catch (IOException | ExecutionException | IllegalStateException e) {
       String why = "the connection to " + server + " carries only heartbeats";

@@ -18,32 +18,26 @@ import org.estafette.training.security.TlsProbe;
 /**
  * Finds out whether a node cannot join because of TLS. Akka only logs that a connection has failed,
  * and retries.
+ *
+ * @param join the seed node
+ * @param refused called once with the reason
  */
-final class TlsDiagnosis {
+record TlsDiagnosis(
+    ActorSystem<?> system, SecuritySection security, HostPort join, Consumer<String> refused) {
   /** Usually enough to join. */
   private static final Duration DELAY = Duration.ofSeconds(3);
 
   private static final int TIMEOUT_MILLIS = 2000;
 
-  private TlsDiagnosis() {}
-
   /**
    * Checks repeatedly while the node is not in a cluster. Ends the actor system when a reason is
    * found.
-   *
-   * @param join the seed node
-   * @param refused called once with the reason
    */
-  static void watch(
-      ActorSystem<?> system, SecuritySection security, HostPort join, Consumer<String> refused) {
-    system
-        .scheduler()
-        .scheduleOnce(
-            DELAY, () -> probe(system, security, join, refused), NodeActorSystem.io(system));
+  void watch() {
+    system.scheduler().scheduleOnce(DELAY, this::probe, NodeActorSystem.io(system));
   }
 
-  private static void probe(
-      ActorSystem<?> system, SecuritySection security, HostPort join, Consumer<String> refused) {
+  private void probe() {
     MemberStatus status = Cluster.get(system).selfMember().status();
     if (system.getWhenTerminated().toCompletableFuture().isDone()
         || status == MemberStatus.up()
@@ -60,7 +54,7 @@ final class TlsDiagnosis {
                 refused.accept(why);
                 system.terminate();
               },
-              () -> retry(system, security, join, refused));
+              this::retry);
     } catch (ConfigException e) {
       refused.accept(String.valueOf(e.getMessage()));
       system.terminate();
@@ -86,10 +80,9 @@ final class TlsDiagnosis {
     };
   }
 
-  private static void retry(
-      ActorSystem<?> system, SecuritySection security, HostPort join, Consumer<String> refused) {
+  private void retry() {
     try {
-      watch(system, security, join, refused);
+      watch();
     } catch (IllegalStateException e) {
       // The node is shutting down and its scheduler has stopped.
     }

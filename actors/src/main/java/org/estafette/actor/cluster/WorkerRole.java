@@ -113,11 +113,7 @@ public final class WorkerRole extends Role {
     }
 
     Plan with(Settings others) {
-      return at(access.host(), others);
-    }
-
-    private Plan at(String address, Settings others) {
-      return via(access.join(), address, others);
+      return via(access.join(), access.host(), others);
     }
 
     /** A copy that joins the cluster at another address. */
@@ -198,7 +194,8 @@ public final class WorkerRole extends Role {
               : plan.access().host();
       Settings settings = plan.overrides().withOption("--host", "cluster.host", host);
       RunConfig own = Request.of(settings).resolve();
-      WorkerRole role = new WorkerRole(plan.at(host, settings), own, source, rejoins);
+      Plan placed = plan.via(plan.access().join(), host, settings);
+      WorkerRole role = new WorkerRole(placed, own, source, rejoins);
       return Node.start(own, host, plan.access().port(), role.result, List.of(role));
     } catch (RuntimeException e) {
       source.close();
@@ -238,8 +235,7 @@ public final class WorkerRole extends Role {
 
   @Override
   void spawn(ActorContext<Runnable> guardian) {
-    ActorRef<NodeMessage> joining =
-        guardian.spawn(JoiningActor.create(this), "node");
+    ActorRef<NodeMessage> joining = guardian.spawn(JoiningActor.create(this), "node");
     actor.complete(joining);
     guardian.watch(joining);
     Dismissal.listen(guardian, plan.joined().dismissal()::complete);
@@ -316,7 +312,8 @@ public final class WorkerRole extends Role {
     opening = parts;
     awake = Platform.current().keepAwake();
     var _ =
-        parts.thenAccept(open -> watch = TensorWatch.start(system, run, open, plan, this::failed));
+        parts.thenAccept(
+            open -> watch = new TensorWatch(system, run, open.port(), plan, this::failed));
   }
 
   /** Whether the cluster has let this node in, and has described its run. */

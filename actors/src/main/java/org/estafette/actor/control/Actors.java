@@ -32,19 +32,24 @@ public final class Actors {
     };
   }
 
-  public static <T> Behavior<T> withTimers(BiFunction<ActorContext<T>, TimerScheduler<T>, Behavior<T>> start) {
+  public static <T> Behavior<T> withTimers(
+      BiFunction<ActorContext<T>, TimerScheduler<T>, Behavior<T>> start) {
     return Behaviors.setup(context -> Behaviors.withTimers(timers -> start.apply(context, timers)));
   }
 
   /** Has the actor get a message for each of the cluster's events of that type. */
-  public static <E extends ClusterDomainEvent, T> void followCluster(ActorContext<T> context, Class<E> events, Function<E, T> message) {
+  public static <E extends ClusterDomainEvent, T> void followCluster(
+      ActorContext<T> context, Class<E> events, Function<E, T> message) {
     ActorRef<E> adapter = context.messageAdapter(events, message);
     Cluster.get(context.getSystem()).subscriptions().tell(Subscribe.create(adapter, events));
   }
 
   /** Has the actor get a message with the reachable actors of a service whenever they change. */
-  public static <S, T> void followService(ActorContext<T> context, ServiceKey<S> key, Function<Set<ActorRef<S>>, T> message) {
-    ActorRef<Receptionist.Listing> adapter = context.messageAdapter(Receptionist.Listing.class, listing -> message.apply(listing.getServiceInstances(key)));
+  public static <S, T> void followService(
+      ActorContext<T> context, ServiceKey<S> key, Function<Set<ActorRef<S>>, T> message) {
+    ActorRef<Receptionist.Listing> adapter =
+        context.messageAdapter(
+            Receptionist.Listing.class, listing -> message.apply(listing.getServiceInstances(key)));
     context.getSystem().receptionist().tell(Receptionist.subscribe(key, adapter));
   }
 }

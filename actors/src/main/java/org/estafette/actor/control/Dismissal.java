@@ -3,7 +3,6 @@ package org.estafette.actor.control;
 import akka.actor.ActorSystem;
 import akka.actor.RootActorPath;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import java.security.SecureRandom;

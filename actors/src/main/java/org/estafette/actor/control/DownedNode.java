@@ -66,12 +66,8 @@ public final class DownedNode {
       return;
     }
     try {
-      system
-          .scheduler()
-          .scheduleOnce(
-              NOTICE_DELAY,
-              () -> result.completeExceptionally(orElse(e, system)),
-              system.executionContext());
+      Runnable fail = () -> result.completeExceptionally(orElse(e, system));
+      system.scheduler().scheduleOnce(NOTICE_DELAY, fail, system.executionContext());
     } catch (IllegalStateException stopped) {
       result.completeExceptionally(downed()); // The scheduler has ended with the actor system.
     }

@@ -46,10 +46,10 @@ public record RegisteredWorker(
   }
 
   public void tell(WorkerMessage message) {
-actor.tell(message);
-}
+    actor.tell(message);
+  }
 
-public boolean guest() {
+  public boolean guest() {
     return endpoint.guest() != 0;
   }
 

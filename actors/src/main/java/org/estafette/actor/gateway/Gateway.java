@@ -277,34 +277,31 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  private final class Host implements GuestSession.Host {
+  /** What the sessions use of the gateway. It has a lock of its own. */
+  final class Host {
     /** The invitation with which each key of a worker or host was used. */
     private final Map<String, String> keys = new HashMap<>();
 
     private int live;
 
-    @Override
-    public long run() {
+    long run() {
       return run.run();
     }
 
-    @Override
-    public TensorPort port() {
+    TensorPort port() {
       return port;
     }
 
-    @Override
-    public void tell(ServerMessage message) {
+    void tell(ServerMessage message) {
       server.resultNow().tell(message);
     }
 
-    @Override
-    public void tell(HostMessage.ToCoordinator message) {
+    void tell(HostMessage.ToCoordinator message) {
       hosts.accept(message);
     }
 
-    @Override
-    public ActorRef<Object> spawn(Behavior<Object> behavior, String key) {
+    /** Starts an actor that stands in for the host with that key. */
+    ActorRef<Object> spawn(Behavior<Object> behavior, String key) {
       return system.systemActorOf(behavior, standInName(key), Props.empty());
     }
 
@@ -312,18 +309,20 @@ public final class Gateway implements AutoCloseable {
       return "guest-" + STAND_INS.incrementAndGet() + "-" + key;
     }
 
-    @Override
-    public void reachability(String text) {
+    void reachability(String text) {
       reachability.accept(text);
     }
 
-    @Override
-    public boolean valid(String invitation) {
+    boolean valid(String invitation) {
       return valid.test(invitation);
     }
 
-    @Override
-    public synchronized LinkMessage.@Nullable Refused claim(String key, String invitation) {
+    /**
+     * Reserves the key of a worker or host for the nodes with that invitation, while it is valid.
+     *
+     * @return null if they may use it
+     */
+    synchronized LinkMessage.@Nullable Refused claim(String key, String invitation) {
       String former = keys.get(key);
       if (former == null && keys.size() >= MAX_KEYS) {
         return new LinkMessage.Refused("the run has no room for more workers of guests", false);
@@ -340,9 +339,8 @@ public final class Gateway implements AutoCloseable {
       return null;
     }
 
-    @Override
-    public synchronized @Nullable StandIn standIn(
-        String key, BiConsumer<StandIn, WorkerMessage> forward) {
+    /** Starts a stand-in; null if the run has no room for another worker. */
+    synchronized @Nullable StandIn standIn(String key, BiConsumer<StandIn, WorkerMessage> forward) {
       if (live >= MAX_GUESTS) {
         return null;
       }
@@ -350,8 +348,7 @@ public final class Gateway implements AutoCloseable {
       return new StandIn(system, standInName(key), key, forward);
     }
 
-    @Override
-    public synchronized void stopped() {
+    synchronized void stopped() {
       live--;
     }
   }

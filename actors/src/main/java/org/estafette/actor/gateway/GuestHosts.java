@@ -16,7 +16,7 @@ import org.estafette.channel.Endpoint;
 final class GuestHosts {
   static final int MAX_HOSTS = 16;
 
-  private final GuestSession.Host gateway;
+  private final Gateway.Host gateway;
   private final Endpoint endpoint;
   private final Consumer<Envelope> toGuest;
 
@@ -49,7 +49,7 @@ final class GuestHosts {
     }
   }
 
-  GuestHosts(GuestSession.Host gateway, Endpoint endpoint, Consumer<Envelope> toGuest) {
+  GuestHosts(Gateway.Host gateway, Endpoint endpoint, Consumer<Envelope> toGuest) {
     this.gateway = gateway;
     this.endpoint = endpoint;
     this.toGuest = toGuest;

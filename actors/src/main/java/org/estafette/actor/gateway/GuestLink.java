@@ -299,7 +299,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
       return new RunProxy(
           system,
           "link-" + ++links,
-          new Owner(),
+          this,
           plan.faults() ? new IsolatedSocket(control, this::isolated) : control,
           plan.faults() ? new IsolatedSocket(bulk, this::isolated) : bulk,
           plan.tick());
@@ -346,26 +346,23 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     }
   }
 
-  private final class Owner implements RunProxy.Owner {
-    @Override
-    public RunDescription run() {
-      return plan.run();
-    }
+  RunDescription run() {
+    return plan.run();
+  }
 
-    @Override
-    public @Nullable TensorPort port() {
-      return port;
-    }
+  /** Null until the model and the data are loaded. */
+  @Nullable TensorPort port() {
+    return port;
+  }
 
-    @Override
-    public void heard(Object message) {
-      switch (message) {
-        case WorkerMessage.RunOver m -> runOver = PlainText.line(m.reason(), PlainText.REASON);
-        case LinkMessage.Ended m -> outcome.complete(PlainText.line(m.reason(), PlainText.REASON));
-        case LinkMessage.Refused m -> refused = m;
-        case LinkMessage.Standbys m -> m.hosts().forEach(dialer::alsoTry);
-        default -> {}
-      }
+  /** Takes a message that concerns no single worker, or that ends one. */
+  void heard(Object message) {
+    switch (message) {
+      case WorkerMessage.RunOver m -> runOver = PlainText.line(m.reason(), PlainText.REASON);
+      case LinkMessage.Ended m -> outcome.complete(PlainText.line(m.reason(), PlainText.REASON));
+      case LinkMessage.Refused m -> refused = m;
+      case LinkMessage.Standbys m -> m.hosts().forEach(dialer::alsoTry);
+      default -> {}
     }
   }
 }

@@ -1,12 +1,9 @@
 package org.estafette.actor.gateway;
 
-import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
 import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.protocol.HostMessage;
@@ -18,7 +15,6 @@ import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
 import org.estafette.training.transport.GuestRoutes;
 import org.estafette.training.transport.PacketFrames;
-import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +29,7 @@ final class GuestSession implements SocketLink.Side {
   /** After about this many silent ticks, a member would be unreachable too. */
   private static final int UNREACHABLE_TICKS = 4;
 
-  private final Host host;
+  private final Gateway.Host host;
   private final String node;
   private final long instance;
   private final String invitation;
@@ -51,40 +47,11 @@ final class GuestSession implements SocketLink.Side {
   private boolean unreachable;
   private boolean failureReported;
 
-  interface Host {
-    long run();
-
-    TensorPort port();
-
-    void tell(ServerMessage message);
-
-    void tell(HostMessage.ToCoordinator message);
-
-    /** Starts an actor that stands in for the host with that key. */
-    ActorRef<Object> spawn(Behavior<Object> behavior, String key);
-
-    void reachability(String text);
-
-    boolean valid(String invitation);
-
-    /**
-     * Reserves the key of a worker or host for the nodes with that invitation, while it is valid.
-     *
-     * @return null if they may use it
-     */
-    LinkMessage.@Nullable Refused claim(String key, String invitation);
-
-    /** Starts a stand-in; null if the run has no room for another worker. */
-    @Nullable StandIn standIn(String key, BiConsumer<StandIn, WorkerMessage> forward);
-
-    void stopped();
-  }
-
   /**
    * @param invitation the id of the invitation that the guest has shown
    */
   GuestSession(
-      Host host,
+      Gateway.Host host,
       LinkMessage.Hello hello,
       String invitation,
       MessageSocket control,

@@ -1,5 +1,4 @@
 package org.estafette.actor.gateway;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -15,9 +14,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.https.MessageSocket;
 import org.estafette.actor.protocol.HostMessage;
-import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.channel.ChannelListener;
@@ -38,7 +37,7 @@ final class RunProxy implements SocketLink.Side {
   /** As many as a member's channel queues at most. */
   private static final int MAX_FRAMES = 4096;
 
-  private final Owner owner;
+  private final GuestLink owner;
   private final SocketLink link;
 
   /** The workers that have registered through this link. */
@@ -53,16 +52,6 @@ final class RunProxy implements SocketLink.Side {
   private final Map<ActorRef<HostMessage.ToHost>, Integer> hosts = new HashMap<>();
   private int lastNumber;
 
-  interface Owner {
-    RunDescription run();
-
-    /** Null until the model and the data are loaded. */
-    @Nullable TensorPort port();
-
-    /** A message that concerns no single worker, or that ends one. */
-    void heard(Object message);
-  }
-
   private record WorkerStopped(ActorRef<WorkerMessage> worker) {}
 
   private record HostStopped(ActorRef<HostMessage.ToHost> host) {}
@@ -72,7 +61,7 @@ final class RunProxy implements SocketLink.Side {
   RunProxy(
       ActorSystem<?> system,
       String name,
-      Owner owner,
+      GuestLink owner,
       MessageSocket control,
       MessageSocket bulk,
       Duration tick) {
@@ -200,8 +189,10 @@ final class RunProxy implements SocketLink.Side {
   }
 
   private Behavior<WorkerMessage> neighbour(int slot) {
-    return Actors.handling(message -> { if (message instanceof WorkerMessage.NeighbourPull pull) {
-        link.tell(Envelope.of(new LinkMessage.ToNeighbour(slot, pull))); }
+    return Actors.handling(message -> {
+      if (message instanceof WorkerMessage.NeighbourPull pull) {
+        link.tell(Envelope.of(new LinkMessage.ToNeighbour(slot, pull)));
+      }
     });
   }
 

@@ -1,5 +1,4 @@
 package org.estafette.actor.host;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
@@ -7,6 +6,7 @@ import akka.actor.typed.Props;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.protocol.HostOffer;
 import org.estafette.actor.protocol.HostPurpose;
 import org.estafette.actor.protocol.NodeFacts;
@@ -68,7 +68,8 @@ public final class Host {
   private Host(ActorSystem<?> system, TensorPort port, Setup setup, Listener listener) {
     this.actor =
         system.systemActorOf(
-            Actors.<Object>withTimers((c, timers) -> new HostActor(c, timers, port, setup, listener, ended)),
+            Actors.<Object>withTimers(
+                (c, timers) -> new HostActor(c, timers, port, setup, listener, ended)),
             "host-" + NAMES.incrementAndGet(),
             Props.empty());
   }

@@ -55,7 +55,6 @@ final class HostActor extends AbstractBehavior<Object> {
 
   private record FaultOver(long id) {}
 
-
   HostActor(
       ActorContext<Object> context,
       TimerScheduler<Object> timers,

@@ -22,6 +22,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.channel.Endpoint;
 import org.estafette.fault.Fault;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Require;
 import org.estafette.training.config.faultplan.FaultFormat;
 import org.estafette.training.monitor.Newest;
 import org.estafette.training.record.PlainText;
@@ -124,9 +125,8 @@ public final class Hosts implements PacketSender {
    * @throws IllegalStateException if somebody has subscribed to it already
    */
   public synchronized void subscribe(HostPurpose purpose, Listener listener) {
-    if (listeners.putIfAbsent(purpose, listener) != null) {
-      throw new IllegalStateException("a second listener for " + purpose + " (expected one)");
-    }
+    boolean first = listeners.putIfAbsent(purpose, listener) == null;
+    Require.state(first, "a second listener for %s (expected one)", purpose);
     if (closed) {
       calls.execute(listener::closed);
     } else if (actor != null) {

@@ -156,10 +156,7 @@ final class Connections {
   private boolean take(
       SequencedMap<String, TokenBucket> buckets, String key, PortLimits.Rate rate) {
     long now = clock.getAsLong();
-    TokenBucket bucket = buckets.get(key);
-    if (bucket == null) {
-      bucket = new TokenBucket(rate, now);
-    }
+    TokenBucket bucket = buckets.computeIfAbsent(key, _ -> new TokenBucket(rate, now));
     remember(buckets, key, bucket);
     return bucket.take(now);
   }

@@ -113,7 +113,7 @@ final class GatewayRequests implements AutoCloseable {
             .newBuilder()
             .connectTimeout(timeout)
             .build()
-            .newWebSocket(request(address, new Route.Socket()).build(), receiver);
+            .newWebSocket(request(address, Route.Plain.SOCKET).build(), receiver);
     try {
       // The client's own timeout comes first, which tells that there was no connection.
       receiver.opened.get(timeout.toMillis() * 4 / 3, TimeUnit.MILLISECONDS);

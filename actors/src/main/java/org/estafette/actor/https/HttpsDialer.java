@@ -127,7 +127,7 @@ public final class HttpsDialer implements Dialer {
     return new FileSource() {
       @Override
       public byte[] manifest() throws IOException {
-        return whole(new Route.Manifest(), NOTHING);
+        return whole(Route.Plain.MANIFEST, NOTHING);
       }
 
       @Override
@@ -256,7 +256,7 @@ public final class HttpsDialer implements Dialer {
   private Greeting greet(GatewayAddress address, Duration connect) {
     try {
       Duration answer = connect.multipliedBy(4).dividedBy(3);
-      exchanges.send(address, new Route.Hello(), NOTHING, connect, answer).close();
+      exchanges.send(address, Route.Plain.HELLO, NOTHING, connect, answer).close();
       return new Greeting(address, null);
     } catch (DialException e) {
       return new Greeting(address, e);

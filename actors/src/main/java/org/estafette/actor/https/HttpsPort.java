@@ -108,10 +108,9 @@ public final class HttpsPort implements AutoCloseable {
     if (isInUse(e)) {
       return new PortInUseException(
           Texts.format(
-                  "port %d on %s is in use (expected a free one for the gateway); choose another"
-                      + " with",
-                  port, host)
-              + " --set gateway.port=N");
+              "port %d on %s is in use (expected a free one for the gateway); choose another with"
+                  + " --set gateway.port=N",
+              port, host));
     }
     return new ConfigException(
         Texts.format(

@@ -16,7 +16,6 @@ import akka.util.ByteString;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.notice.Texts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,11 +103,11 @@ final class Requests {
     try {
       return switch (route) {
         case null -> unknown();
-        case Route.Hello _ -> bytes(new byte[0]);
-        case Route.Manifest _ -> bytes(services.files().manifest());
+        case Route.Plain.HELLO -> bytes(new byte[0]);
+        case Route.Plain.MANIFEST -> bytes(services.files().manifest());
         case Route.Call call -> call(caller, call, request);
         case Route.File file -> download(connection, file);
-        case Route.Socket _ -> upgrade(connection, caller, request);
+        case Route.Plain.SOCKET -> upgrade(connection, caller, request);
       };
     } catch (IOException e) {
       return text(Route.REFUSED, String.valueOf(e.getMessage()));
@@ -155,15 +155,11 @@ final class Requests {
   }
 
   private static Optional<Pair<InputStream, ByteString>> read(InputStream in) {
-    try {
-      byte[] chunk = new byte[CHUNK_BYTES];
-      int length = in.readNBytes(chunk, 0, chunk.length);
-      return length == 0
-          ? Optional.empty()
-          : Optional.of(Pair.create(in, ByteString.fromArrayUnsafe(chunk, 0, length)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    byte[] chunk = new byte[CHUNK_BYTES];
+    int length = Uncheck.getAsInt(() -> in.readNBytes(chunk, 0, chunk.length));
+    return length == 0
+        ? Optional.empty()
+        : Optional.of(Pair.create(in, ByteString.fromArrayUnsafe(chunk, 0, length)));
   }
 
   private static void close(InputStream in) {

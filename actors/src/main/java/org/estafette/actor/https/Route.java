@@ -1,5 +1,6 @@
 package org.estafette.actor.https;
 
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,25 +32,16 @@ sealed interface Route {
     return equals(parse(method(), path()));
   }
 
-  /** Only finds out whether the invitation is accepted here. */
-  record Hello() implements Route {
-    @Override
-    public String path() {
-      return "/v1/hello";
-    }
-  }
+  /** The requests without arguments. */
+  enum Plain implements Route {
+    /** Only finds out whether the invitation is accepted here. */
+    HELLO,
+    MANIFEST,
+    SOCKET;
 
-  record Manifest() implements Route {
     @Override
     public String path() {
-      return "/v1/manifest";
-    }
-  }
-
-  record Socket() implements Route {
-    @Override
-    public String path() {
-      return "/v1/socket";
+      return "/v1/" + name().toLowerCase(Locale.ROOT);
     }
   }
 
@@ -84,9 +76,9 @@ sealed interface Route {
               found.group(2) != null
                   ? new Call(found.group(2))
                   : new File(found.group(3), Long.parseLong(found.group(4)));
-          case "hello" -> new Hello();
-          case "manifest" -> new Manifest();
-          default -> new Socket();
+          case "hello" -> Plain.HELLO;
+          case "manifest" -> Plain.MANIFEST;
+          default -> Plain.SOCKET;
         };
     return route.method().equals(method) ? route : null;
   }

@@ -62,13 +62,9 @@ final class DashboardFiles {
       return null;
     }
     String name = path.equals(PREFIX) ? "index.html" : path.substring(PREFIX.length());
-    Asset asset = found.get(name);
+    Asset asset = found.computeIfAbsent(name, DashboardFiles::read);
     if (asset == null) {
-      asset = read(name);
-      if (asset == null) {
-        return null;
-      }
-      found.put(name, asset);
+      return null;
     }
     HttpResponse answer =
         HttpResponse.create()

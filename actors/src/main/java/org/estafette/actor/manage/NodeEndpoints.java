@@ -2,12 +2,11 @@ package org.estafette.actor.manage;
 
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.notice.Texts;
 import org.estafette.training.monitor.NodeHealth;
 import org.estafette.training.text.Json;
@@ -58,12 +57,8 @@ final class NodeEndpoints {
   }
 
   private static HttpResponse openApi() {
-    try {
-      return Responses.bytes(
-          ContentTypes.APPLICATION_JSON, Json.PRETTY.writeValueAsBytes(StatusFields.openApi()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    byte[] api = Uncheck.get(() -> Json.PRETTY.writeValueAsBytes(StatusFields.openApi()));
+    return Responses.bytes(ContentTypes.APPLICATION_JSON, api);
   }
 
   /** The run's endpoints on a node without the run's actor; they name the node that has it. */

@@ -1,13 +1,11 @@
 package org.estafette.actor.manage;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.estafette.channel.ChannelStats;
 import org.estafette.channel.DropReason;
@@ -20,7 +18,6 @@ final class NodeMeters {
       new ChannelStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, Map.of(), Map.of());
 
   private final ManagedNode managed;
-  private final MeterRegistry registry;
 
   /** Read once per scrape, so that its values are consistent. */
   private volatile ChannelStats channel = NOTHING;
@@ -29,59 +26,56 @@ final class NodeMeters {
 
   NodeMeters(ManagedNode managed, MeterRegistry registry) {
     this.managed = managed;
-    this.registry = registry;
-    gauge(
-        "estafette.vectors.on.loan",
+    var node = new Meters<>(registry, "estafette.", Tags.empty(), managed::gauges);
+    node.gauge(
+        "vectors.on.loan",
         "Off-heap vectors held by updates in flight",
-        m -> orNaN(m.managed.gauges().leasedVectors()));
-    gauge(
-        "estafette.mailbox.depth",
-        "Updates waiting to be processed",
-        m -> orNaN(m.managed.gauges().mailboxDepth()));
+        g -> orNaN(g.leasedVectors()));
+    node.gauge("mailbox.depth", "Updates waiting to be processed", g -> orNaN(g.mailboxDepth()));
     for (String check : List.of("joined", "device", "channel", "model")) {
-      Gauge.builder("estafette.node.ready", this, m -> m.checks.getOrDefault(check, false) ? 1 : 0)
-          .description("1 if the check passes")
-          .tag("check", check)
-          .register(registry);
+      node.gauge("node.ready", "1 if the check passes", _ -> passes(check), "check", check);
     }
-    counters();
+    counters(new Meters<>(registry, "estafette.channel.", Tags.empty(), () -> channel));
   }
 
-  private void counters() {
+  private int passes(String check) {
+    return checks.getOrDefault(check, false) ? 1 : 0;
+  }
+
+  private static void counters(Meters<ChannelStats> meters) {
     String frames = "Tensor frames";
-    counter("frames", frames, "direction", "sent", ChannelStats::framesSent);
-    counter("frames", frames, "direction", "received", ChannelStats::framesReceived);
+    meters.counter("frames", frames, ChannelStats::framesSent, "direction", "sent");
+    meters.counter("frames", frames, ChannelStats::framesReceived, "direction", "received");
     String bytes = "Bytes of tensor frames";
-    counter("bytes", bytes, "direction", "sent", ChannelStats::bytesSent);
-    counter("bytes", bytes, "direction", "received", ChannelStats::bytesReceived);
+    meters.counter("bytes", bytes, ChannelStats::bytesSent, "direction", "sent");
+    meters.counter("bytes", bytes, ChannelStats::bytesReceived, "direction", "received");
     String links = "Streams to peers";
-    counter("links", links, "event", "opened", ChannelStats::linksOpened);
-    counter("links", links, "event", "lost", ChannelStats::linksLost);
+    meters.counter("links", links, ChannelStats::linksOpened, "event", "opened");
+    meters.counter("links", links, ChannelStats::linksLost, "event", "lost");
     for (SendOutcome outcome : SendOutcome.values()) {
       if (outcome != SendOutcome.SENT) {
-        counter(
+        meters.counter(
             "unsent",
             "Frames that were not sent",
+            c -> c.unsent(outcome),
             "outcome",
-            word(outcome),
-            c -> c.unsent(outcome));
+            word(outcome));
       }
     }
     for (DropReason reason : DropReason.values()) {
-      counter(
+      meters.counter(
           "refused",
           "Frames that were not delivered",
+          c -> c.refused(reason),
           "reason",
-          word(reason),
-          c -> c.refused(reason));
+          word(reason));
     }
-    FunctionCounter.builder(
-            "estafette.channel.back.pressured", this, m -> m.channel.backPressured())
-        .description("Times that a peer's stream was full")
-        .register(registry);
-    FunctionCounter.builder("estafette.channel.lease.waits", this, m -> m.channel.leaseWaits())
-        .description("Frames held back because there was no memory to receive them")
-        .register(registry);
+    meters.counter(
+        "back.pressured", "Times that a peer's stream was full", ChannelStats::backPressured);
+    meters.counter(
+        "lease.waits",
+        "Frames held back because there was no memory to receive them",
+        ChannelStats::leaseWaits);
   }
 
   private static String word(Enum<?> value) {
@@ -90,18 +84,6 @@ final class NodeMeters {
 
   private static double orNaN(OptionalInt value) {
     return value.isPresent() ? value.getAsInt() : Double.NaN;
-  }
-
-  private void gauge(String name, String what, ToDoubleFunction<NodeMeters> value) {
-    Gauge.builder(name, this, value).description(what).register(registry);
-  }
-
-  private void counter(
-      String name, String what, String tag, String value, ToDoubleFunction<ChannelStats> of) {
-    FunctionCounter.builder("estafette.channel." + name, this, m -> of.applyAsDouble(m.channel))
-        .description(what)
-        .tag(tag, value)
-        .register(registry);
   }
 
   void refresh() {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * only loopback is bound, the request's host must be a loopback one. Cross-site requests: the
  * origin must be the management itself.
  */
-final class RequestAuthorizer {
+record RequestAuthorizer(boolean loopback, @Nullable Credentials credentials) {
   /**
    * Probes of orchestrators send no password. They learn only the names and results of the checks.
    */
@@ -36,9 +36,6 @@ final class RequestAuthorizer {
   private static final String SCRAPER = "metrics";
 
   private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
-
-  private final boolean loopback;
-  private final @Nullable Credentials credentials;
 
   /**
    * The required login.
@@ -52,11 +49,6 @@ final class RequestAuthorizer {
     public String toString() {
       return "Credentials[user=" + user + "]";
     }
-  }
-
-  RequestAuthorizer(boolean loopback, @Nullable Credentials credentials) {
-    this.loopback = loopback;
-    this.credentials = credentials;
   }
 
   /** Name of the user; empty if no login is required. */

@@ -10,15 +10,9 @@ import org.estafette.training.config.ChangedSetting;
 import org.estafette.training.config.setting.RedactedConfig;
 import org.estafette.training.monitor.RunView;
 
-final class StatusEndpoints {
+record StatusEndpoints(RunView view) {
   private static final int POINTS = 400;
   private static final int MAX_POINTS = 10_000;
-
-  private final RunView view;
-
-  private StatusEndpoints(RunView view) {
-    this.view = view;
-  }
 
   static List<HttpOperation> of(RunView view, EventReaders readers) {
     StatusEndpoints r = new StatusEndpoints(view);
@@ -27,7 +21,7 @@ final class StatusEndpoints {
         HttpOperation.get("/estafette/workers", call -> Responses.json(view.workers())),
         HttpOperation.get("/estafette/topology", call -> Responses.json(view.topology())),
         HttpOperation.get("/estafette/faults", call -> Responses.json(view.faults())),
-        HttpOperation.get("/estafette/history", r::history),
+        HttpOperation.get("/estafette/history", call -> Responses.json(view.history(points(call)))),
         HttpOperation.get("/estafette/config", r::config),
         HttpOperation.get("/estafette/settings", call -> Responses.json(r.settings())),
         // Reads another run's files, so it must not block an Akka thread.
@@ -40,10 +34,6 @@ final class StatusEndpoints {
                   () -> Responses.json(view.previous(points)), Thread::startVirtualThread);
             }),
         HttpOperation.get("/estafette/events", new EventStream(view, readers)::answer));
-  }
-
-  private HttpResponse history(AuthorizedRequest call) {
-    return Responses.json(view.history(points(call)));
   }
 
   private static int points(AuthorizedRequest call) {

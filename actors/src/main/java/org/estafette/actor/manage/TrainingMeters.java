@@ -2,8 +2,6 @@ package org.estafette.actor.manage;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.DistributionSummary;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tag;
@@ -17,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.training.config.key.Extensions;
@@ -42,6 +39,7 @@ final class TrainingMeters implements AutoCloseable {
 
   private final RunView view;
   private final MeterRegistry registry;
+  private final Meters<RunStatus> meters;
   private final WorkerMeters workers;
   private final MultiGauge reports;
   private final Map<String, MultiGauge> ofExtensions = new ConcurrentHashMap<>();
@@ -59,6 +57,7 @@ final class TrainingMeters implements AutoCloseable {
     this.view = view;
     this.registry = registry;
     this.status = view.status();
+    this.meters = new Meters<>(registry, "estafette.", Tags.empty(), () -> status);
     this.workers = new WorkerMeters(registry, roundSeconds);
     this.reports =
         MultiGauge.builder("estafette.run.report.timestamp.seconds")
@@ -97,88 +96,84 @@ final class TrainingMeters implements AutoCloseable {
   }
 
   private void gauges() {
-    Gauge.builder("estafette.release", () -> 1)
-        .description("Release and strategy of this run")
-        .tag("release", status.identity().release())
-        .tag("strategy", status.identity().strategy())
-        .register(registry);
+    String release = status.identity().release();
+    String strategy = status.identity().strategy();
+    meters.gauge(
+        "release",
+        "Release and strategy of this run",
+        _ -> 1,
+        "release",
+        release,
+        "strategy",
+        strategy);
     for (RunState state : RunState.values()) {
-      Gauge.builder("estafette.run.state", this, m -> m.status.state() == state ? 1 : 0)
-          .description("1 for the state that the run is in")
-          .tag("state", state.json())
-          .register(registry);
+      String what = "1 for the state that the run is in";
+      meters.gauge("run.state", what, s -> s.state() == state ? 1 : 0, "state", state.json());
     }
-    gauge("run.seconds", "Time since the run began", r -> r.progress().seconds());
-    gauge(
+    meters.gauge("run.seconds", "Time since the run began", r -> r.progress().seconds());
+    meters.gauge(
         "run.eta.seconds",
         "Time until the budget is used up at the current throughput",
-        s -> orNaN(s.progress().etaSeconds()));
-    gauge("run.diverging", "1 while the run is diverging", _ -> view.isDiverging() ? 1 : 0);
-    gauge("run.warnings", "Active warnings", s -> s.warnings().size());
-    counter("tokens", "Tokens trained on by all workers", r -> r.progress().tokens());
-    gauge("tokens.budget", "Length of the run", r -> r.progress().budgetTokens());
-    gauge(
+        s -> s.progress().etaSeconds());
+    meters.gauge("run.diverging", "1 while the run is diverging", _ -> view.isDiverging() ? 1 : 0);
+    meters.gauge("run.warnings", "Active warnings", s -> s.warnings().size());
+    meters.counter("tokens", "Tokens trained on by all workers", r -> r.progress().tokens());
+    meters.gauge("tokens.budget", "Length of the run", r -> r.progress().budgetTokens());
+    meters.gauge(
         "tokens.per.second",
         "Throughput over the last few points",
         r -> r.progress().tokensPerSecond());
-    counter("local.steps", "Local steps of all workers", r -> r.progress().localSteps());
-    gauge(
-        "train.loss",
-        "Mean training loss of the latest rounds, nats",
-        s -> orNaN(s.scores().trainLoss()));
-    gauge(
-        "validation.loss", "Latest validation loss, nats", s -> orNaN(s.scores().validationLoss()));
-    gauge(
+    meters.counter("local.steps", "Local steps of all workers", r -> r.progress().localSteps());
+    meters.gauge(
+        "train.loss", "Mean training loss of the latest rounds, nats", s -> s.scores().trainLoss());
+    meters.gauge(
+        "validation.loss", "Latest validation loss, nats", s -> s.scores().validationLoss());
+    meters.gauge(
         "validation.accuracy.ratio",
         "Latest validation accuracy, 0 to 1",
-        s -> orNaN(s.scores().validationAccuracy()));
-    gauge(
+        s -> s.scores().validationAccuracy());
+    telemetry(
         "learning.rate",
         "Learning rate, mean over the workers' latest rounds",
-        s -> orNaN(s, Telemetry::learningRate));
-    gauge(
+        Telemetry::learningRate);
+    telemetry(
         "gradient.norm",
         "Gradient norm before clipping, in the last step of a round; mean over the workers",
-        s -> orNaN(s, Telemetry::gradientNorm));
-    gauge(
-        "memory.bytes",
-        "Main memory of all processes of the run",
-        s -> orNaN(s, Telemetry::memoryBytes));
-    gauge(
+        Telemetry::gradientNorm);
+    telemetry("memory.bytes", "Main memory of all processes of the run", Telemetry::memoryBytes);
+    telemetry(
         "processors.busy",
         "Processor seconds per second of all processes of the run",
-        s -> orNaN(s, Telemetry::processors));
-    gauge(
+        Telemetry::processors);
+    telemetry(
         "gpu.memory.bytes",
         "Memory in use on the run's GPUs, by any program",
-        s -> orNaN(s, Telemetry::gpuMemoryBytes));
-    gauge(
-        "gpu.busy.ratio",
-        "Mean utilization of the run's GPUs, 0 to 1",
-        s -> orNaN(s, Telemetry::gpuBusy));
-    gauge("model.version", "Updates of the global model", RunStatus::version);
-    gauge("outer.gain", "K w lr/(1-beta) of the outer step", RunStatus::gain);
-    gauge("checkpoint.age.seconds", "Time since the last checkpoint", TrainingMeters::age);
-    gauge(
+        Telemetry::gpuMemoryBytes);
+    telemetry("gpu.busy.ratio", "Mean utilization of the run's GPUs, 0 to 1", Telemetry::gpuBusy);
+    meters.gauge("model.version", "Updates of the global model", RunStatus::version);
+    meters.gauge("outer.gain", "K w lr/(1-beta) of the outer step", RunStatus::gain);
+    meters.gauge("checkpoint.age.seconds", "Time since the last checkpoint", TrainingMeters::age);
+    meters.gauge(
         "checkpoint.version",
         "Version of the model in the newest checkpoint",
         s -> s.checkpoint() == null ? Double.NaN : s.checkpoint().version());
-    gauge("staleness.mean", "Mean staleness of the applied pushes", s -> s.staleness().mean());
-    gauge("staleness.max", "Maximum staleness of the applied pushes", s -> s.staleness().max());
-    gauge("workers.live", "Live workers", r -> r.crew().workers());
-    gauge("workers.expected", "Configured number of workers", r -> r.crew().workersExpected());
-    counter("restarts", "Workers that rejoined after being lost", r -> r.crew().restarts());
+    meters.gauge(
+        "staleness.mean", "Mean staleness of the applied pushes", s -> s.staleness().mean());
+    meters.gauge(
+        "staleness.max", "Maximum staleness of the applied pushes", s -> s.staleness().max());
+    meters.gauge("workers.live", "Live workers", r -> r.crew().workers());
+    meters.gauge(
+        "workers.expected", "Configured number of workers", r -> r.crew().workersExpected());
+    meters.counter("restarts", "Workers that rejoined after being lost", r -> r.crew().restarts());
     pushes("accepted", "", s -> s.pushes().accepted());
     pushes("merged", "", s -> s.pushes().merged());
   }
 
   private void exchanges() {
-    gauge(
-        "consensus.distance",
-        "Consensus distance, as last measured",
-        s -> orNaN(of(s).consensus()));
-    gauge("graph.epoch", "Increases with each membership change", s -> of(s).generation());
-    counter("graph.repairs", "Graph repairs after a worker was lost", s -> of(s).repairs());
+    meters.gauge(
+        "consensus.distance", "Consensus distance, as last measured", s -> of(s).consensus());
+    meters.gauge("graph.epoch", "Increases with each membership change", s -> of(s).generation());
+    meters.counter("graph.repairs", "Graph repairs after a worker was lost", s -> of(s).repairs());
     message("fresh", s -> of(s).fresh());
     message("held", s -> of(s).held());
     message("superseded", s -> of(s).superseded());
@@ -188,43 +183,21 @@ final class TrainingMeters implements AutoCloseable {
     return s.exchanges() == null ? new Exchanges(0, 0, 0, 0, 0, null) : s.exchanges();
   }
 
-  private void message(String use, ToDoubleFunction<RunStatus> value) {
-    FunctionCounter.builder("estafette.exchanges", this, m -> value.applyAsDouble(m.status))
-        .description("Neighbours' messages, by outcome")
-        .tag("message", use)
-        .register(registry);
+  private void message(String use, Function<RunStatus, @Nullable Number> value) {
+    meters.counter("exchanges", "Neighbours' messages, by outcome", value, "message", use);
   }
 
   private static double age(RunStatus s) {
     return s.progress().seconds() - (s.checkpoint() == null ? 0 : s.checkpoint().seconds());
   }
 
-  private static double orNaN(RunStatus s, Function<Telemetry, @Nullable Number> value) {
-    Number known = s.telemetry() == null ? null : value.apply(s.telemetry());
-    return known == null ? Double.NaN : known.doubleValue();
+  private void telemetry(String name, String what, Function<Telemetry, @Nullable Number> value) {
+    meters.gauge(name, what, s -> s.telemetry() == null ? null : value.apply(s.telemetry()));
   }
 
-  private static double orNaN(@Nullable Double value) {
-    return value == null ? Double.NaN : value;
-  }
-
-  private void gauge(String name, String what, ToDoubleFunction<RunStatus> value) {
-    Gauge.builder("estafette." + name, this, m -> value.applyAsDouble(m.status))
-        .description(what)
-        .register(registry);
-  }
-
-  private void counter(String name, String what, ToDoubleFunction<RunStatus> value) {
-    FunctionCounter.builder("estafette." + name, this, m -> value.applyAsDouble(m.status))
-        .description(what)
-        .register(registry);
-  }
-
-  private void pushes(String outcome, String reason, ToDoubleFunction<RunStatus> value) {
-    FunctionCounter.builder("estafette.pushes", this, m -> value.applyAsDouble(m.status))
-        .description("Pushes received, by outcome")
-        .tags(Tags.of("outcome", outcome, "reason", reason))
-        .register(registry);
+  private void pushes(String outcome, String reason, Function<RunStatus, @Nullable Number> value) {
+    meters.counter(
+        "pushes", "Pushes received, by outcome", value, "outcome", outcome, "reason", reason);
   }
 
   private void on(LiveEvent event) {
@@ -285,12 +258,9 @@ final class TrainingMeters implements AutoCloseable {
       exchanges();
     }
     // Registering an existing metric has no effect.
-    status
-        .pushes()
-        .refused()
-        .keySet()
-        .forEach(reason ->
-            pushes("refused", reason, s -> s.pushes().refused().getOrDefault(reason, 0L)));
+    for (String reason : status.pushes().refused().keySet()) {
+      pushes("refused", reason, s -> s.pushes().refused().getOrDefault(reason, 0L));
+    }
     workers.refresh(view.workers(), status.progress().seconds());
     refreshExtensions();
     List<MultiGauge.Row<?>> named = new ArrayList<>();

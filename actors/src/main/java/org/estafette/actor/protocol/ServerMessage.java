@@ -1,5 +1,4 @@
 package org.estafette.actor.protocol;
-import org.estafette.algorithm.model.Score;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
@@ -17,6 +16,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
@@ -180,11 +180,13 @@ public sealed interface ServerMessage {
       long version,
       double secondsPerStep,
       long diverged,
-      Pull.@Nullable Offer offer) implements ServerMessage, ControlMessage {
-public Header header() {
-return new Header(run, PeerId.worker(slot), incarnation, sequence, generation, version, diverged);
-}
-}
+      Pull.@Nullable Offer offer)
+      implements ServerMessage, ControlMessage {
+    public Header header() {
+      return new Header(
+          run, PeerId.worker(slot), incarnation, sequence, generation, version, diverged);
+    }
+  }
 
   /** {@link org.estafette.algorithm.KeyMessage} from a worker. */
   record Keys(
@@ -196,11 +198,13 @@ return new Header(run, PeerId.worker(slot), incarnation, sequence, generation, v
       long version,
       long round,
       String topic,
-      Map<Integer, byte[]> values) implements ServerMessage, ControlMessage {
-public Header header() {
-return new Header(run, PeerId.worker(slot), incarnation, sequence, generation, version, round);
-}
-}
+      Map<Integer, byte[]> values)
+      implements ServerMessage, ControlMessage {
+    public Header header() {
+      return new Header(
+          run, PeerId.worker(slot), incarnation, sequence, generation, version, round);
+    }
+  }
 
   /** What becomes of a worker's process that has failed. */
   enum ProcessEnd {
@@ -283,12 +287,14 @@ return new Header(run, PeerId.worker(slot), incarnation, sequence, generation, v
       String detail)
       implements ServerMessage, ControlMessage {
     public NeighbourRefused {
-      detail = PlainText.line(detail, PlainText.REASON); }
+      detail = PlainText.line(detail, PlainText.REASON);
+    }
 
-/** The header of the refused message. */
-public Header header(long run) {
-return new Header(run, new PeerId(sender), senderIncarnation, sequence, generation, version, round);
-}
+    /** The header of the refused message. */
+    public Header header(long run) {
+      return new Header(
+          run, new PeerId(sender), senderIncarnation, sequence, generation, version, round);
+    }
   }
 
   /** A worker without a server has new neighbours. */
@@ -359,15 +365,21 @@ return new Header(run, new PeerId(sender), senderIncarnation, sequence, generati
       @Nullable Scored scored)
       implements ServerMessage, ControlMessage {
 
-    public static Evaluated of(int slot, int incarnation, long id, @Nullable Score score, String failure, @Nullable Scored scored) {
-double loss = score == null ? Double.NaN : score.loss();
-double accuracy = score == null ? Double.NaN : score.accuracy();
-return new Evaluated(slot, incarnation, id, score != null, loss, accuracy, failure, scored);
-}
+    public static Evaluated of(
+        int slot,
+        int incarnation,
+        long id,
+        @Nullable Score score,
+        String failure,
+        @Nullable Scored scored) {
+      double loss = score == null ? Double.NaN : score.loss();
+      double accuracy = score == null ? Double.NaN : score.accuracy();
+      return new Evaluated(slot, incarnation, id, score != null, loss, accuracy, failure, scored);
+    }
 
-public static Evaluated failed(int slot, int incarnation, long id, String why) {
-return of(slot, incarnation, id, null, why, null);
-}
+    public static Evaluated failed(int slot, int incarnation, long id, String why) {
+      return of(slot, incarnation, id, null, why, null);
+    }
   }
 
   /**

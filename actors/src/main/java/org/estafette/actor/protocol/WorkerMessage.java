@@ -1,5 +1,4 @@
 package org.estafette.actor.protocol;
-import org.estafette.algorithm.PeerId;
 
 import akka.actor.typed.ActorRef;
 import java.util.List;
@@ -7,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.actor.mailbox.UpdateEnvelope;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.model.Sampling;
@@ -123,11 +123,13 @@ public sealed interface WorkerMessage {
       long generation,
       long version,
       long round,
-      double secondsPerStep) implements WorkerMessage, ControlMessage {
-public Header header() {
-return new Header(run, PeerId.worker(slot), incarnation, sequence, generation, version, round);
-}
-}
+      double secondsPerStep)
+      implements WorkerMessage, ControlMessage {
+    public Header header() {
+      return new Header(
+          run, PeerId.worker(slot), incarnation, sequence, generation, version, round);
+    }
+  }
 
   /**
    * The run actor asks for the worker's parameters.

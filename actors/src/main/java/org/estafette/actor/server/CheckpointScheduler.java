@@ -63,7 +63,8 @@ final class CheckpointScheduler {
   CheckpointScheduler(
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
-      RunActor.Setup setup, ModelStates model,
+      RunActor.Setup setup,
+      ModelStates model,
       LiveConfig config,
       Executor io) {
     this.context = context;

@@ -91,8 +91,8 @@ final class LinkMonitor {
   private void ping(
       RegisteredWorker worker, String whyUnused, @Nullable String padding, long roundToEnd) {
     worker.tell(
-            new WorkerMessage.Ping(
-                nanos.getAsLong(), whyUnused.isEmpty() ? null : whyUnused, padding, roundToEnd));
+        new WorkerMessage.Ping(
+            nanos.getAsLong(), whyUnused.isEmpty() ? null : whyUnused, padding, roundToEnd));
   }
 
   /** The worker's link; null until it has been probed. */

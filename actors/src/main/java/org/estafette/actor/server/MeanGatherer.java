@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It tracks the round that each worker has reached, because synchronous workers must all answer
  * after the same round.
  */
-final class MeanGatherer  {
+final class MeanGatherer {
   static final String TIMER = "gather";
 
   /** When the workers are to send their parameters. */
@@ -52,8 +52,7 @@ final class MeanGatherer  {
   /**
    * @param gathered receives the answers to a request once they are complete or overdue
    */
-  MeanGatherer(
-      ModelSource.Setup source, Consumer<ParameterCollection> gathered) {
+  MeanGatherer(ModelSource.Setup source, Consumer<ParameterCollection> gathered) {
     this.context = source.context();
     this.pausable = source.pausable();
     this.workers = source.workers();
@@ -176,5 +175,4 @@ final class MeanGatherer  {
       collection = null;
     }
   }
-
 }

@@ -1,5 +1,4 @@
 package org.estafette.actor.server;
-import org.estafette.training.exchange.DecentralizedExchange;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +27,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
 import org.estafette.training.config.RunConfig;
+import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.method.ConfiguredPeers;
 import org.estafette.training.monitor.RunControl;
 import org.estafette.training.monitor.RunMonitor;
@@ -358,7 +358,8 @@ final class MeanModel implements ModelSource {
     leavingAtEnd.forEach(driver::release);
     if (end instanceof RunEnd.Finished) {
       monitor.decided(
-          setup.now(), new Decision.Finished(progress.rounds(), progress.steps(), progress.tokens()));
+          setup.now(),
+          new Decision.Finished(progress.rounds(), progress.steps(), progress.tokens()));
     }
   }
 
@@ -375,7 +376,13 @@ final class MeanModel implements ModelSource {
     }
     mean = parameters;
     DecentralizedExchange exchange = setup.parts().peers();
-state = exchange.state(parameters.vector(), ledger.inMean(), ledger.coordinator().length(), peers.generation(), workers.incarnations());
+    state =
+        exchange.state(
+            parameters.vector(),
+            ledger.inMean(),
+            ledger.coordinator().length(),
+            peers.generation(),
+            workers.incarnations());
   }
 
   @Override
@@ -453,5 +460,4 @@ state = exchange.state(parameters.vector(), ledger.inMean(), ledger.coordinator(
       mean.close();
     }
   }
-
 }

@@ -1,5 +1,4 @@
 package org.estafette.actor.server;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.Address;
 import akka.actor.typed.javadsl.ActorContext;
@@ -7,10 +6,10 @@ import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Subscribe;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.NodeNames;
 import org.estafette.actor.control.RegisteredWorker;
@@ -99,7 +98,8 @@ final class MemberMonitor {
     this.self = Cluster.get(context.getSystem()).selfMember().address();
     this.log = log;
     Actors.followCluster(context, ClusterEvent.MemberEvent.class, e -> changed(e.member(), e));
-Actors.followCluster(context, ClusterEvent.ReachabilityEvent.class, e -> changed(e.member(), e));
+    Actors.followCluster(
+        context, ClusterEvent.ReachabilityEvent.class, e -> changed(e.member(), e));
   }
 
   private static ServerMessage changed(Member member, ClusterEvent.ClusterDomainEvent e) {
@@ -109,8 +109,8 @@ Actors.followCluster(context, ClusterEvent.ReachabilityEvent.class, e -> changed
           case ClusterEvent.MemberLeft left -> ServerMessage.MemberEvent.LEAVING;
           case ClusterEvent.MemberRemoved removed -> ServerMessage.MemberEvent.REMOVED;
           case ClusterEvent.ReachableMember _ -> ServerMessage.MemberEvent.REACHABLE;
-case ClusterEvent.ReachabilityEvent _ -> ServerMessage.MemberEvent.UNREACHABLE;
-default -> ServerMessage.MemberEvent.OTHER;
+          case ClusterEvent.ReachabilityEvent _ -> ServerMessage.MemberEvent.UNREACHABLE;
+          default -> ServerMessage.MemberEvent.OTHER;
         };
     return new ServerMessage.Member(member, what);
   }

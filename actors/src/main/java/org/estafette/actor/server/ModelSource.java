@@ -1,11 +1,11 @@
 package org.estafette.actor.server;
-import org.estafette.actor.control.RegisteredWorker;
 
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.control.PausableTimers;
+import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.training.monitor.RunControl.Reply;
@@ -19,12 +19,11 @@ public interface ModelSource
     extends ModelWorkers, ModelLinks, ModelSteps, ModelStates, AutoCloseable {
   /** What a source needs of the run's actor. */
   interface Run {
-/** Handles a worker's registration again. */
-void register(ServerMessage.Register registration);
+    /** Handles a worker's registration again. */
+    void register(ServerMessage.Register registration);
 
-/** Takes a worker out of the run for now. */
-void sendAway(RegisteredWorker worker, String why);
-
+    /** Takes a worker out of the run for now. */
+    void sendAway(RegisteredWorker worker, String why);
 
     /** Whether a checkpoint is being written. */
     boolean saving();

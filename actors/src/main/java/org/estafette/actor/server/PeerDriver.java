@@ -183,7 +183,7 @@ final class PeerDriver {
           m.neighbours().stream().filter(slot -> slot >= 0).map(PeerId::worker).toList();
       if (m.generation() == group.generation()) {
         List<String> names = neighbours.stream().map(PeerId::toString).toList();
-setup.live().exchanges(worker.toString(), names, m.generation());
+        setup.live().exchanges(worker.toString(), names, m.generation());
       }
       decided(new Decision.Rewired(worker, m.generation(), neighbours));
     }
@@ -201,7 +201,6 @@ setup.live().exchanges(worker.toString(), names, m.generation());
     return setup.parts().feed().queued() ? Optional.of(new OfScripts()) : Optional.empty();
   }
 
-
   private static void tellLeftOut(RegisteredWorker worker) {
     worker.tell(new WorkerMessage.LeftOut(worker.incarnation()));
   }
@@ -209,7 +208,6 @@ setup.live().exchanges(worker.toString(), names, m.generation());
   private void decided(Decision decision) {
     monitor.decided(setup.now(), decision);
   }
-
 
   private final class OfScripts implements LoopLedger {
     @Override
@@ -246,7 +244,10 @@ setup.live().exchanges(worker.toString(), names, m.generation());
     public void pace(PeerId id, RoundPace pace) {
       mostSteps = Math.max(mostSteps, pace.steps());
       long reached = ledger.coordinator().position();
-workers.tell(id, new WorkerMessage.SetPace(pace.steps(), pace.length(), pace.stride(), reached, pace.share()));
+      workers.tell(
+          id,
+          new WorkerMessage.SetPace(
+              pace.steps(), pace.length(), pace.stride(), reached, pace.share()));
     }
 
     @Override

@@ -1,5 +1,4 @@
 package org.estafette.actor.server;
-import java.util.function.Consumer;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
@@ -12,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.DoubleSupplier;
+import java.util.function.Consumer;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
@@ -27,11 +26,7 @@ import org.estafette.algorithm.peer.PeerMembership;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.method.PeerNotes;
-import org.estafette.training.monitor.LiveRun;
-import org.estafette.training.monitor.RunMonitor;
-import org.estafette.training.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,8 +178,13 @@ final class PeerGroup {
   private void send(Lease mean, RegisteredWorker worker) {
     Header h = new Header(setup.start().run(), PeerId.SERVER, 1, ++sequence, generation, 0, 0);
     GlobalModel model = new GlobalModel(h, mean.retain(), 0, new Outcome.Welcome(), null);
-Consumer<String> failed = why -> context.getSystem().log().warn("initial parameters for {} not sent: {}", worker.id(), why);
-setup.port().send(worker.endpoint(), worker.id(), model, failed);
+    Consumer<String> failed =
+        why ->
+            context
+                .getSystem()
+                .log()
+                .warn("initial parameters for {} not sent: {}", worker.id(), why);
+    setup.port().send(worker.endpoint(), worker.id(), model, failed);
   }
 
   void joined(RegisteredWorker worker) {
@@ -221,12 +221,14 @@ setup.port().send(worker.endpoint(), worker.id(), model, failed);
     generation++;
     setup.monitor().graph(setup.now(), generation, lost);
     WorkerMessage.LiveWorkers present = liveWorkers();
-    setup.live().graph(
-        notes.graphOf(present.live().stream().map(a -> PeerId.worker(a.slot())).toList()),
-        generation);
+    setup
+        .live()
+        .graph(
+            notes.graphOf(present.live().stream().map(a -> PeerId.worker(a.slot())).toList()),
+            generation);
     workers.tellAll(present);
     String repaired = lost ? ", the graph is repaired" : "";
-context.getLog().info("epoch {}: {} workers{}", generation, workers.all().size(), repaired);
+    context.getLog().info("epoch {}: {} workers{}", generation, workers.all().size(), repaired);
   }
 
   private WorkerMessage.LiveWorkers liveWorkers() {

@@ -1,9 +1,4 @@
 package org.estafette.actor.server;
-import org.estafette.algorithm.train.Scorer;
-import org.estafette.algorithm.Update;
-import org.estafette.training.monitor.LiveRun;
-import java.util.function.Supplier;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
@@ -21,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.LiveConfig;
@@ -39,8 +36,10 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Update;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
@@ -50,6 +49,7 @@ import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.monitor.LineAdvice;
+import org.estafette.training.monitor.LiveRun;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.EventTopic;
@@ -119,23 +119,23 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
 
     long parameters() {
-return model().layout().length();
-}
+      return model().layout().length();
+    }
 
-public RunMonitor monitor() {
-return log.monitor();
-}
+    public RunMonitor monitor() {
+      return log.monitor();
+    }
 
-public LiveRun live() {
-return log.live();
-}
+    public LiveRun live() {
+      return log.live();
+    }
 
-/** The seconds on the run's clock. */
-public double now() {
-return log.clock().getAsDouble();
-}
+    /** The seconds on the run's clock. */
+    public double now() {
+      return log.clock().getAsDouble();
+    }
 
-public StepBudget budget() {
+    public StepBudget budget() {
       return parts.budget();
     }
 
@@ -162,9 +162,23 @@ public StepBudget budget() {
   }
 
   /** The parts of the actor, for those that work with most of the others. */
-record Components(ActorContext<ServerMessage> context, Setup setup, LiveConfig config, ModelSource model, WorkerRegistry workers, PauseController pauses, StartGate gate, LinkMonitor links, SlowLines slowLines, WorkerRequests requests, @Nullable ScoringNodes scoring, ValidationScheduler validations, CheckpointScheduler checkpoints, ScriptEndings scripts) {}
+  record Components(
+      ActorContext<ServerMessage> context,
+      Setup setup,
+      LiveConfig config,
+      ModelSource model,
+      WorkerRegistry workers,
+      PauseController pauses,
+      StartGate gate,
+      LinkMonitor links,
+      SlowLines slowLines,
+      WorkerRequests requests,
+      @Nullable ScoringNodes scoring,
+      ValidationScheduler validations,
+      CheckpointScheduler checkpoints,
+      ScriptEndings scripts) {}
 
-private final Setup setup;
+  private final Setup setup;
   private final RunMonitor monitor;
   private final EventLog log;
   private final LiveConfig config;
@@ -205,11 +219,13 @@ private final Setup setup;
 
   public static Behavior<ServerMessage> create(Setup setup) {
     return Actors.withTimers((context, timers) -> {
-          try {
-            return new RunActor(context, timers, setup);
-          } catch (RuntimeException e) {
-            setup.fail(e);
-            throw e; } });
+      try {
+        return new RunActor(context, timers, setup);
+      } catch (RuntimeException e) {
+        setup.fail(e);
+        throw e;
+      }
+    });
   }
 
   private RunActor(
@@ -245,10 +261,7 @@ private final Setup setup;
             setup.hosts()::cameFrom);
     this.links =
         new LinkMonitor(
-            monitor.machines(),
-            log.live(),
-            new LineProbes(setup.parameters()),
-            System::nanoTime);
+            monitor.machines(), log.live(), new LineProbes(setup.parameters()), System::nanoTime);
     this.unused = new UnusedWorkers(monitor);
     Consumer<String> linkNotes = text -> log.event(Metric.RunKind.NOTE, EventTopic.LINK.text(text));
     LineAdvice advice =
@@ -271,7 +284,7 @@ private final Setup setup;
     this.lines = new LineReview(model, links, workers, advice);
     this.slowLines = new SlowLines(setup.config(), setup.parameters(), model, links);
     DispatcherSelector forIo = DispatcherSelector.fromConfig("estafette-io-dispatcher");
-Executor io = context.getSystem().dispatchers().lookup(forIo);
+    Executor io = context.getSystem().dispatchers().lookup(forIo);
     TensorPort port = setup.port();
     this.requests = new WorkerRequests(context, setup);
     this.scoring =
@@ -291,8 +304,7 @@ Executor io = context.getSystem().dispatchers().lookup(forIo);
                     (worker, why) -> members().setAside(worker, why)));
     this.validations =
         new ValidationScheduler(context, log, model, config, evaluator(io), slowLines);
-    this.checkpoints =
-        new CheckpointScheduler(context, timers, setup, model, config, io);
+    this.checkpoints = new CheckpointScheduler(context, timers, setup, model, config, io);
     this.loops =
         new ScriptLoops(
             monitor,
@@ -334,10 +346,25 @@ Executor io = context.getSystem().dispatchers().lookup(forIo);
             monitor.gaps(),
             setup.config().workers().awaitNodes(),
             setup.config().network().gateway().awaitsMachines());
-    Components all = new Components(context, setup, config, model, workers, pauses, gate, links, slowLines, requests, scoring, validations, checkpoints, scripts);
-this.ending = new RunEnding(all, length);
-this.members = new RunMembers(all, nodes, answers, ending);
-this.commands = new RunCommands(all, loops, ending);
+    Components all =
+        new Components(
+            context,
+            setup,
+            config,
+            model,
+            workers,
+            pauses,
+            gate,
+            links,
+            slowLines,
+            requests,
+            scoring,
+            validations,
+            checkpoints,
+            scripts);
+    this.ending = new RunEnding(all, length);
+    this.members = new RunMembers(all, nodes, answers, ending);
+    this.commands = new RunCommands(all, loops, ending);
     this.telemetry = new WorkerTelemetry(setup, workers, nodes, answers);
     this.waits = new RunWaits(all);
     checkpoints.startInterval();
@@ -357,21 +384,25 @@ this.commands = new RunCommands(all, loops, ending);
   }
 
   private static ServerMessage arrival(Update update) {
-return update instanceof DirectShare share ? new ServerMessage.DirectArrived(share) : new ServerMessage.Deliver(update);
-}
+    return update instanceof DirectShare share
+        ? new ServerMessage.DirectArrived(share)
+        : new ServerMessage.Deliver(update);
+  }
 
-private ModelEvaluator evaluator(Executor io) {
-RunParts parts = setup.parts();
-if (scoring != null) {
-NodeScorer scorer = new NodeScorer(scoring, parts, scoring.servesData());
-return new Evaluator(validator(() -> scorer), scorer::runValidation);
-}
-return parts.engine().scores() ? new Evaluator(validator(parts.engine()::newScorer), io) : new WorkerEvaluator(setup, requests, workers, slowLines, io);
-}
+  private ModelEvaluator evaluator(Executor io) {
+    RunParts parts = setup.parts();
+    if (scoring != null) {
+      NodeScorer scorer = new NodeScorer(scoring, parts, scoring.servesData());
+      return new Evaluator(validator(() -> scorer), scorer::runValidation);
+    }
+    return parts.engine().scores()
+        ? new Evaluator(validator(parts.engine()::newScorer), io)
+        : new WorkerEvaluator(setup, requests, workers, slowLines, io);
+  }
 
-private Validator validator(Supplier<Scorer> scorers) {
-return Validator.of(setup.parts(), scorers, setup.checkpoints(), true, monitor.activity()::set);
-}
+  private Validator validator(Supplier<Scorer> scorers) {
+    return Validator.of(setup.parts(), scorers, setup.checkpoints(), true, monitor.activity()::set);
+  }
 
   @Override
   public Receive<ServerMessage> createReceive() {
@@ -434,7 +465,7 @@ return Validator.of(setup.parts(), scorers, setup.checkpoints(), true, monitor.a
         lines.review(setup.now(), ending.hasBegun() ? ExchangeTimes.NONE : model.exchangeTimes());
         model.tick();
         if (!ending.hasBegun()) {
-          unused.update(setup.now(),  workers.all(), model::whyUnused);
+          unused.update(setup.now(), workers.all(), model::whyUnused);
           waits.whileTraining();
           members.dismissOverdueGuests();
           dividing.due(loops::couldDivide).ifPresent(this::note);
@@ -457,7 +488,7 @@ return Validator.of(setup.parts(), scorers, setup.checkpoints(), true, monitor.a
       case ServerMessage.CheckpointDue m -> checkpoints.intervalOver();
       case ServerMessage.CheckpointDone m -> checkpoints.done(m);
       case ServerMessage.FaultReport m -> setup.faults().reported(m);
-      case ServerMessage.FaultOccurred m -> monitor.fault(setup.now(),  m.event());
+      case ServerMessage.FaultOccurred m -> monitor.fault(setup.now(), m.event());
       case ServerMessage.FreezeServer m -> setup.faults().freeze(m.seconds());
       case ServerMessage.CrashServer m -> setup.faults().crash();
       case ServerMessage.MailboxFailed m -> throw m.cause();
@@ -534,7 +565,6 @@ return Validator.of(setup.parts(), scorers, setup.checkpoints(), true, monitor.a
       validations.start(state, false);
     }
   }
-
 
   private long tokensThatEnd() {
     return setup.budget().measuresTokens() && !loops.unlimited()

@@ -1,7 +1,6 @@
 package org.estafette.actor.server;
 
 import org.estafette.actor.control.LiveConfig;
-import org.estafette.actor.control.PauseController;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.training.monitor.RunControl.Reply;

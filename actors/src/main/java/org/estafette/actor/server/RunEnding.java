@@ -1,10 +1,8 @@
 package org.estafette.actor.server;
 
-import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.control.EventLog;
-import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
@@ -42,12 +40,12 @@ final class RunEnding {
   private boolean over;
 
   RunEnding(RunActor.Components run, ScriptLength length) {
-this.run = run;
-this.length = length;
-this.scoring = run.scoring();
-this.monitor = run.setup().monitor();
-this.log = run.setup().log();
-}
+    this.run = run;
+    this.length = length;
+    this.scoring = run.scoring();
+    this.monitor = run.setup().monitor();
+    this.log = run.setup().log();
+  }
 
   /** Why the run ends; null until then. */
   @Nullable RunEnd reason() {
@@ -93,10 +91,11 @@ this.log = run.setup().log();
 
   void awaitLastRounds() {
     lastRounds = new LastRounds(ending != null || run.pauses().paused() ? List.of() : busy());
-    run.context().scheduleOnce(
-        run.setup().config().network().cluster().leaveWithin(),
-        run.context().getSelf(),
-        new ServerMessage.StopRun(RunEnd.INTERRUPTED));
+    run.context()
+        .scheduleOnce(
+            run.setup().config().network().cluster().leaveWithin(),
+            run.context().getSelf(),
+            new ServerMessage.StopRun(RunEnd.INTERRUPTED));
   }
 
   /** Someone who interrupts a run does not want to wait for its last validation either. */
@@ -135,7 +134,8 @@ this.log = run.setup().log();
     run.pauses().over();
     run.setup().faults().ending();
     log.stopping(end);
-    run.links().pingAll(); // For the summary; the answers come while the last checkpoint is written.
+    run.links()
+        .pingAll(); // For the summary; the answers come while the last checkpoint is written.
     if (scoring != null && end instanceof RunEnd.Finished) {
       scoring.finished();
     }

@@ -1,9 +1,7 @@
 package org.estafette.actor.server;
 
-import akka.actor.typed.javadsl.ActorContext;
 import java.util.List;
 import java.util.Optional;
-import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
@@ -30,19 +28,22 @@ final class RunMembers {
   private final GuestKeys keys;
   private final GuestPatience patience;
 
-  RunMembers(RunActor.Components run, MemberMonitor nodes, Optional<WorkerAnswers> answers, RunEnding ending) {
-this.run = run;
-this.setup = run.setup();
-this.workers = run.workers();
-this.scoring = run.scoring();
-this.nodes = nodes;
-this.answers = answers;
-this.ending = ending;
+  RunMembers(
+      RunActor.Components run,
+      MemberMonitor nodes,
+      Optional<WorkerAnswers> answers,
+      RunEnding ending) {
+    this.run = run;
+    this.setup = run.setup();
+    this.workers = run.workers();
+    this.scoring = run.scoring();
+    this.nodes = nodes;
+    this.answers = answers;
+    this.ending = ending;
     this.monitor = setup.monitor();
     this.keys = new GuestKeys(workers, setup.config().workers().timeout());
     this.patience =
-        new GuestPatience(
-            setup.config().workers().timeout(), Float.BYTES * setup.parameters());
+        new GuestPatience(setup.config().workers().timeout(), Float.BYTES * setup.parameters());
   }
 
   void register(ServerMessage.Register m) {
@@ -55,9 +56,7 @@ this.ending = ending;
       }
       return;
     }
-    if (workers.wasReplaced(m.worker())
-        || !keys.admits(m, setup.now())
-        || !run.model().admits(m)) {
+    if (workers.wasReplaced(m.worker()) || !keys.admits(m, setup.now()) || !run.model().admits(m)) {
       return;
     }
     CrashInjection.reached(CrashInjection.HELLO);
@@ -70,7 +69,8 @@ this.ending = ending;
       return;
     }
     gone(workers.replace(m.key()), MemberMonitor.Cause.REPLACED);
-    RegisteredWorker worker = workers.register(m.key(), run.model().slot(m), m.worker(), m.endpoint());
+    RegisteredWorker worker =
+        workers.register(m.key(), run.model().slot(m), m.worker(), m.endpoint());
     keys.registered(worker, m.facts());
     if (m.wantsModel()) {
       workers.promiseModel(worker);
@@ -79,8 +79,7 @@ this.ending = ending;
     run.context().watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
     setup.faults().joined(worker, m.facts());
     String key = PlainText.line(worker.key(), PlainText.REASON);
-    setup.live()
-        .registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
+    setup.live().registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
     monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
     boolean ownData = m.facts().ownData();
     run.model().admit(worker.id(), ownData, m.facts().dividesSteps());
@@ -183,7 +182,8 @@ this.ending = ending;
 
   void dismissOverdueGuests() {
     List<PeerId> ids = run.pauses().paused() ? run.gate().unready() : run.model().busy();
-    List<RegisteredWorker> between = run.pauses().paused() ? List.of() : run.scripts().betweenLoops();
+    List<RegisteredWorker> between =
+        run.pauses().paused() ? List.of() : run.scripts().betweenLoops();
     List<RegisteredWorker> present = workers.present();
     List<RegisteredWorker> awaited =
         present.stream().filter(w -> ids.contains(w.id()) || between.contains(w)).toList();

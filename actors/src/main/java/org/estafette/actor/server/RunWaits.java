@@ -2,10 +2,8 @@ package org.estafette.actor.server;
 
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.estafette.actor.control.EventLog;
-import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.algorithm.PeerId;
 import org.estafette.notice.Notice;
@@ -31,7 +29,7 @@ final class RunWaits {
   private final LongWait progress;
 
   RunWaits(RunActor.Components run) {
-this.log = run.setup().log();
+    this.log = run.setup().log();
     Consumer<Notice> screen = log.monitor().activity()::reportWait;
     this.run = run;
     this.machines = log.monitor().machines();
@@ -95,7 +93,7 @@ this.log = run.setup().log();
       return "the machines that training needs: " + ofDivision;
     }
     boolean admitsPaired = run.setup().config().network().gateway().machines();
-return "a worker to join, as the run has none"
+    return "a worker to join, as the run has none"
         + (admitsPaired
             ? "; on a paired machine, `estafette node` must be running, and its screen says what it"
                 + " does"

@@ -64,7 +64,11 @@ final class ScoringNodes implements NodeScorer.Nodes {
   private volatile @Nullable CompletableFuture<?> awaited;
   private volatile boolean closed;
 
-  ScoringNodes(ActorRef<ServerMessage> self, RunActor.Setup setup, WorkerRequests requests, SlowLines slowLines) {
+  ScoringNodes(
+      ActorRef<ServerMessage> self,
+      RunActor.Setup setup,
+      WorkerRequests requests,
+      SlowLines slowLines) {
     this.slowLines = slowLines;
     this.self = self;
     this.requests = requests;
@@ -74,7 +78,7 @@ final class ScoringNodes implements NodeScorer.Nodes {
   }
 
   /** Whether nodes with data of their own may see the held-out data. */
-boolean servesData() {
+  boolean servesData() {
     return servesData;
   }
 

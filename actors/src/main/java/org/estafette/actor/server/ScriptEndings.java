@@ -254,8 +254,7 @@ final class ScriptEndings {
 
   /** Ends the scripts that the model has not reached, which would otherwise wait for ever. */
   private static void dismiss(Collection<RegisteredWorker> unreached) {
-    unreached.forEach(
-        w -> w.tell(new WorkerMessage.RunOver("the run's model did not reach it")));
+    unreached.forEach(w -> w.tell(new WorkerMessage.RunOver("the run's model did not reach it")));
   }
 
   void gone(RegisteredWorker worker, boolean orderly) {

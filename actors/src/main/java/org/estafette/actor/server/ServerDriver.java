@@ -64,7 +64,7 @@ public final class ServerDriver implements ModelSource {
   private final PausableTimers<ServerMessage> timers;
   private final RunActor.Setup setup;
   private final TensorPort port;
-private final WorkerRegistry workers;
+  private final WorkerRegistry workers;
   private final Server server;
   private final long generation;
   private final Effects effects = new ServerEffects();
@@ -82,8 +82,15 @@ private final WorkerRegistry workers;
   private boolean changing;
 
   public ServerDriver(ModelSource.Setup from) {
-this(from.context(), from.pausable(), from.actor(), from.workers(), newServer(from.actor()), from.actor().start().resume(), from.actor().start().generation());
-}
+    this(
+        from.context(),
+        from.pausable(),
+        from.actor(),
+        from.workers(),
+        newServer(from.actor()),
+        from.actor().start().resume(),
+        from.actor().start().generation());
+  }
 
   /**
    * Drives a server that was made elsewhere, and restored from {@code resume} unless that is null.
@@ -100,7 +107,7 @@ this(from.context(), from.pausable(), from.actor(), from.workers(), newServer(fr
     this.timers = timers;
     this.setup = setup;
     this.port = setup.port();
-this.workers = workers;
+    this.workers = workers;
     this.server = server;
     this.generation = generation;
     this.members = new DirectMembers(workers);
@@ -154,9 +161,9 @@ this.workers = workers;
   @Override
   public void start() {
     String node = MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address());
-setup.live().server(node, generation);
-var steps = new AssignedSteps(setup.budget().byEpochs(), setup.config().model().stepBatch());
-port.history().serving(generation, server.version(), steps);
+    setup.live().server(node, generation);
+    var steps = new AssignedSteps(setup.budget().byEpochs(), setup.config().model().stepBatch());
+    port.history().serving(generation, server.version(), steps);
     tell(new Event.Started(view(), setup.now()));
   }
 
@@ -171,7 +178,7 @@ port.history().serving(generation, server.version(), steps);
   @Override
   public void tick() {
     var waiting = server.state().workers().stream().filter(WorkerRecord::waiting);
-setup.live().idle(waiting.map(w -> PeerId.worker(w.slot()).toString()).toList());
+    setup.live().idle(waiting.map(w -> PeerId.worker(w.slot()).toString()).toList());
   }
 
   @Override
@@ -229,12 +236,12 @@ setup.live().idle(waiting.map(w -> PeerId.worker(w.slot()).toString()).toList())
       server.startedByCoordinator(worker.id());
     }
     worker.tell(
-            new WorkerMessage.Registered(
-                worker.id().slot(),
-                worker.incarnation(),
-                generation,
-                port.endpoint(),
-                port.readable()));
+        new WorkerMessage.Registered(
+            worker.id().slot(),
+            worker.incarnation(),
+            generation,
+            port.endpoint(),
+            port.readable()));
   }
 
   @Override
@@ -255,9 +262,9 @@ setup.live().idle(waiting.map(w -> PeerId.worker(w.slot()).toString()).toList())
       case ServerMessage.DirectArrived m -> on(new ServerMessage.Deliver(m.update()));
       case ServerMessage.PullRequest m -> tell(new Event.Received(pull(m), setup.now()));
       case ServerMessage.Keys m -> {
-KeyMessage.Topic topic = KeyMessage.Topic.valueOf(m.topic());
-tell(new Event.Received(KeyMessage.of(m.header(), topic, m.values()), setup.now()));
-}
+        KeyMessage.Topic topic = KeyMessage.Topic.valueOf(m.topic());
+        tell(new Event.Received(KeyMessage.of(m.header(), topic, m.values()), setup.now()));
+      }
       case ServerMessage.MailboxRefused m ->
           tell(new Event.Rejected(m.header(), m.reason(), setup.now()));
       case ServerMessage.TimerDue m -> {
@@ -265,10 +272,12 @@ tell(new Event.Received(KeyMessage.of(m.header(), topic, m.values()), setup.now(
         tell(new Event.TimerFired(m.timer(), setup.now()));
       }
       case ServerMessage.Wasted m -> {
-PeerId worker = PeerId.worker(m.slot());
-Decision wasted = new Decision.Wasted(worker, m.incarnation(), m.round(), m.steps(), m.tokens(), m.reason());
-setup.monitor().decided(setup.now(), wasted);
-}
+        PeerId worker = PeerId.worker(m.slot());
+        Decision wasted =
+            new Decision.Wasted(
+                worker, m.incarnation(), m.round(), m.steps(), m.tokens(), m.reason());
+        setup.monitor().decided(setup.now(), wasted);
+      }
       default -> {}
     }
   }
@@ -425,9 +434,7 @@ setup.monitor().decided(setup.now(), wasted);
     if (lent != null) {
       return lent;
     }
-    return ended && PortPlan.builtIn(setup.config())
-        ? Lease.unpooled(vector)
-        : port.copyOf(vector);
+    return ended && PortPlan.builtIn(setup.config()) ? Lease.unpooled(vector) : port.copyOf(vector);
   }
 
   @Override
@@ -475,14 +482,22 @@ setup.monitor().decided(setup.now(), wasted);
     server.close();
   }
 
-
   /** Turns the participant's effects into frames, timers and records. */
   private final class ServerEffects implements Effects {
     @Override
     public void send(PeerId to, Message message) {
       if (message instanceof KeyMessage keys) {
         Header h = keys.header();
-        workers.tell(to, new WorkerMessage.Keys(h.run(), h.sequence(), h.generation(), h.version(), h.round(), keys.topic().name(), keys.values()));
+        workers.tell(
+            to,
+            new WorkerMessage.Keys(
+                h.run(),
+                h.sequence(),
+                h.generation(),
+                h.version(),
+                h.round(),
+                keys.topic().name(),
+                keys.values()));
         return;
       }
       if (!(message instanceof Update update)) {
@@ -495,17 +510,16 @@ setup.monitor().decided(setup.now(), wasted);
       }
       if (update instanceof DirectShare) {
         // The exchange copes with a loss.
-port.send(worker.endpoint(), TensorPort.directOf(to), update, _ -> {});
+        port.send(worker.endpoint(), TensorPort.directOf(to), update, _ -> {});
         return;
       }
       CrashInjection.reached(CrashInjection.ANSWERING);
       answered.add(to);
-      port
-          .send(
-              worker.endpoint(),
-              to,
-              update,
-              why -> context.getSystem().log().warn("model for {} not sent: {}", to, why));
+      port.send(
+          worker.endpoint(),
+          to,
+          update,
+          why -> context.getSystem().log().warn("model for {} not sent: {}", to, why));
     }
 
     @Override
@@ -544,7 +558,7 @@ port.send(worker.endpoint(), TensorPort.directOf(to), update, _ -> {});
       switch (decision) {
         case Decision.Joined j -> {
           context.getLog().info("{}", decision);
-// The sender left while its message was in flight; nothing else would remove it.
+          // The sender left while its message was in flight; nothing else would remove it.
           unregisteredJoined |= workers.find(j.worker()) == null;
         }
         case Decision.Left l -> context.getLog().info("{}", decision);

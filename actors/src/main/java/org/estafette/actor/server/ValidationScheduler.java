@@ -1,5 +1,4 @@
 package org.estafette.actor.server;
-import org.estafette.actor.control.EventLog;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
@@ -8,6 +7,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.DoubleSupplier;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.ModelState;
@@ -50,7 +50,8 @@ final class ValidationScheduler implements AutoCloseable {
 
   ValidationScheduler(
       ActorContext<ServerMessage> context,
-      EventLog log, ModelStates model,
+      EventLog log,
+      ModelStates model,
       LiveConfig config,
       ModelEvaluator evaluator,
       SlowLines slowLines) {

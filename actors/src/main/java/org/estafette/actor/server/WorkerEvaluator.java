@@ -1,7 +1,6 @@
 package org.estafette.actor.server;
 
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -190,14 +190,14 @@ public final class WorkerRegistry {
   }
 
   /** Drops the message if the worker is gone. */
-void tell(PeerId id, WorkerMessage message) {
-RegisteredWorker worker = find(id);
-if (worker != null) {
-worker.tell(message);
-}
-}
+  void tell(PeerId id, WorkerMessage message) {
+    RegisteredWorker worker = find(id);
+    if (worker != null) {
+      worker.tell(message);
+    }
+  }
 
-void tellAll(WorkerMessage message) {
+  void tellAll(WorkerMessage message) {
     live.values().forEach(w -> w.tell(message));
   }
 

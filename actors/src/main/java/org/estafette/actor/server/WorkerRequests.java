@@ -42,12 +42,8 @@ final class WorkerRequests implements AutoCloseable {
     this.timeout = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
   }
 
-  long await(RegisteredWorker worker, Consumer<@Nullable Evaluated> then) {
-return await(worker, Duration.ZERO, then);
-}
-
-/**
- * Begins to wait for an answer, and returns the id with which to ask for it.
+  /**
+   * Begins to wait for an answer, and returns the id with which to ask for it.
    *
    * @param extra is added to the usual timeout
    * @param then receives the answer, or null if the worker has left

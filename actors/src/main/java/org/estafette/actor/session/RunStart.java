@@ -1,8 +1,8 @@
 package org.estafette.actor.session;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.rule.Known;
@@ -44,15 +44,13 @@ public record RunStart(
     return (first, data, found) -> {
       boolean preferences = Feed.isPreferences(data);
       int samples = data instanceof ExampleDataset chats ? chats.examples().training().size() : 0;
-      try {
-        return request
-            .knowing(new Known.Data(data instanceof ExampleDataset, preferences, samples))
-            .withFound(found)
-            .withFound(BaseSettings.reference(first, preferences))
-            .resolve();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      Request known =
+          request
+              .knowing(new Known.Data(data instanceof ExampleDataset, preferences, samples))
+              .withFound(found);
+      return known
+          .withFound(Uncheck.get(() -> BaseSettings.reference(first, preferences)))
+          .resolve();
     };
   }
 }

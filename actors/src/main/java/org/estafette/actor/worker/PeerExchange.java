@@ -1,6 +1,4 @@
 package org.estafette.actor.worker;
-import org.estafette.training.exchange.DecentralizedExchange;
-import java.util.function.Consumer;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
@@ -12,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.mailbox.UpdateMessageQueue;
@@ -40,6 +39,7 @@ import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.training.exchange.DecentralizedExchange;
 import org.estafette.training.monitor.ComputingTime;
 import org.estafette.training.transport.UpdateSink;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +115,9 @@ final class PeerExchange implements WorkerExchange {
       case WorkerMessage.Excused m when peer != null && m.incarnation() == slot.incarnation() ->
           peer.excuse();
       case WorkerMessage.KeepWaiting _ when peer != null -> peer.keepWaiting(effects);
-      case WorkerMessage.NeighbourPull m -> onEvent(new Event.Received(new Pull(m.header(), m.secondsPerStep()), clock.getAsDouble()));
+      case WorkerMessage.NeighbourPull m ->
+          onEvent(
+              new Event.Received(new Pull(m.header(), m.secondsPerStep()), clock.getAsDouble()));
       case WorkerMessage.ParametersWanted m -> onWanted(m);
       case WorkerMessage.ParametersNotSent m -> onParametersNotSent(m);
       case WorkerMessage.RegisterAgain m -> registerAgain();
@@ -221,13 +223,14 @@ final class PeerExchange implements WorkerExchange {
       return;
     }
     DecentralizedExchange peers = setup.parts().peers();
-peer = peers.newPeer(
-                setup.run(),
-                initialParameters(),
-                a.first() == WorkerMessage.First.NEIGHBOUR,
-                a.stepsBefore(),
-                a.longestStep(),
-                new ToLedger(a.slot()));
+    peer =
+        peers.newPeer(
+            setup.run(),
+            initialParameters(),
+            a.first() == WorkerMessage.First.NEIGHBOUR,
+            a.stepsBefore(),
+            a.longestStep(),
+            new ToLedger(a.slot()));
     history =
         new PeerHistory(
             setup.port().history(), peer, PeerId.worker(a.slot()), a.incarnation(), mailbox);
@@ -253,7 +256,6 @@ peer = peers.newPeer(
     resumed = null;
     return parameters;
   }
-
 
   private void onWanted(WorkerMessage.ParametersWanted m) {
     if (wanted != null && wanted.id() > m.id()) {
@@ -353,14 +355,14 @@ peer = peers.newPeer(
     }
     wanted = null;
     Lease copy = setup.port().lease();
-copy.vector().copyFrom(p.parameters());
+    copy.vector().copyFrom(p.parameters());
     Header header =
         new Header(
             setup.run(), self, slot.incarnation(), w.id(), generation, w.id(), p.reportedRound());
     ActorRef<WorkerMessage> me = context.getSelf();
     Update answer = new NeighbourModel(header, ExchangeTag.MODEL, copy);
-Consumer<String> failed = why -> me.tell(new WorkerMessage.ParametersNotSent(w, why));
-setup.port().send(a.runActor(), PeerId.SERVER, answer, failed);
+    Consumer<String> failed = why -> me.tell(new WorkerMessage.ParametersNotSent(w, why));
+    setup.port().send(a.runActor(), PeerId.SERVER, answer, failed);
   }
 
   private void leave() {

@@ -1,5 +1,4 @@
 package org.estafette.actor.worker;
-import org.estafette.algorithm.model.Score;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +12,7 @@ import org.estafette.actor.protocol.ServerMessage.Scored;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.protocol.WorkerMessage.ForScorer;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.algorithm.train.Scorer;
@@ -160,7 +160,7 @@ final class ScoringThread extends Thread {
     try {
       Result r = work.get();
       Score score = r.measured() == null ? null : r.measured().score();
-tell.accept(Evaluated.of(as.slot(), as.incarnation(), id, score, "", r.scored()));
+      tell.accept(Evaluated.of(as.slot(), as.incarnation(), id, score, "", r.scored()));
     } catch (RuntimeException | OutOfMemoryError e) {
       if (!ending) {
         LOG.warn("cannot validate for the coordinator, training continues: {}", e.toString());

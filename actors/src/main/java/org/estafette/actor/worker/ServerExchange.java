@@ -67,9 +67,8 @@ public final class ServerExchange implements WorkerExchange {
   private @Nullable ServerWorker participant;
   private WorkerMessage.@Nullable Registered registered;
 
-  ServerExchange(Parts worker,
-      @Nullable PushEncoder encoder,
-      Supplier<@Nullable InitialParameters> ofScript) {
+  ServerExchange(
+      Parts worker, @Nullable PushEncoder encoder, Supplier<@Nullable InitialParameters> ofScript) {
     this.ofScript = ofScript;
     this.context = worker.context();
     this.setup = worker.setup();
@@ -213,11 +212,11 @@ public final class ServerExchange implements WorkerExchange {
   @Override
   public void onEvent(Event event) {
     if (event instanceof Event.Received r && r.message() instanceof GlobalModel model) {
-if (model.assignment() == null) {
-local.roundOver(); // Answered, but no new round was assigned.
-}
-report(model);
-}
+      if (model.assignment() == null) {
+        local.roundOver(); // Answered, but no new round was assigned.
+      }
+      report(model);
+    }
     if (encoder != null && serverEndpoint != null) {
       encoder.link(setup.port().bytesPerSecond(serverEndpoint));
     }

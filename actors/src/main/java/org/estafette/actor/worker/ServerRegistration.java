@@ -1,11 +1,10 @@
 package org.estafette.actor.worker;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.actor.typed.receptionist.Receptionist;
 import java.time.Duration;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
@@ -37,7 +36,6 @@ public final class ServerRegistration {
   private @Nullable ActorRef<ServerMessage> server;
   private boolean ready;
   private boolean wantsModel;
-
 
   public ServerRegistration(
       ActorContext<WorkerMessage> context,

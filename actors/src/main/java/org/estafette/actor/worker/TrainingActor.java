@@ -1,5 +1,4 @@
 package org.estafette.actor.worker;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -14,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.discovery.JoinException;
@@ -26,7 +26,6 @@ import org.estafette.algorithm.Event;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
-import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerLostException;
 import org.estafette.memory.Lease;
@@ -103,7 +102,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private double telemetryDue;
 
   static Behavior<WorkerMessage> create(WorkerSetup setup, int failuresBefore) {
-    return Actors.withTimers((context, timers) -> new TrainingActor(context, timers, setup, failuresBefore));
+    return Actors.withTimers(
+        (context, timers) -> new TrainingActor(context, timers, setup, failuresBefore));
   }
 
   private TrainingActor(
@@ -148,7 +148,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.failuresBefore = failuresBefore;
     this.queued = setup.parts().feed().queued();
     String role = setup.subserver().map(WorkerSetup.Subserver::role).orElse(null);
-this.server = new ServerRegistration(context, timers, key, setup.config(), port, setup.facts(), role);
+    this.server =
+        new ServerRegistration(context, timers, key, setup.config(), port, setup.facts(), role);
     this.loops = new ScriptContact(timers, context.getSelf()::tell, server::tell);
     thread.tellLoopsTo(loops);
     if (encoder != null) {
@@ -158,7 +159,10 @@ this.server = new ServerRegistration(context, timers, key, setup.config(), port,
     this.slot = new WorkerSlot(setup, thread, faults, context.getSelf()::tell);
     this.local = new LocalEffects(context, key, port, thread, slot, pausable);
     var parts = new WorkerExchange.Parts(context, setup, server, slot, local, faults, inbox, clock);
-this.exchange = setup.parts().exchange() instanceof DecentralizedExchange ? new PeerExchange(parts) : new ServerExchange(parts, encoder, thread::ofScript);
+    this.exchange =
+        setup.parts().exchange() instanceof DecentralizedExchange
+            ? new PeerExchange(parts)
+            : new ServerExchange(parts, encoder, thread::ofScript);
     this.progress = new ProgressReporter(setup, server, slot, local);
   }
 
@@ -407,7 +411,9 @@ this.exchange = setup.parts().exchange() instanceof DecentralizedExchange ? new 
   private void evaluated(WorkerMessage.Evaluated m) {
     PeerId self = slot.id();
     if (self != null) {
-      server.tell(ServerMessage.Evaluated.of(self.slot(), slot.incarnation(), m.id(), m.score(), m.failure(), null));
+      server.tell(
+          ServerMessage.Evaluated.of(
+              self.slot(), slot.incarnation(), m.id(), m.score(), m.failure(), null));
     }
   }
 
@@ -421,7 +427,8 @@ this.exchange = setup.parts().exchange() instanceof DecentralizedExchange ? new 
       exchange.onEvent(new Event.RoundDropped(m.round(), m.result(), m.why(), now()));
     } else {
       TrainedRound r = m.result();
-exchange.wasted(new Decision.Wasted(self, slot.incarnation(), m.round(), r.steps(), r.tokens(), m.why()));
+      exchange.wasted(
+          new Decision.Wasted(self, slot.incarnation(), m.round(), r.steps(), r.tokens(), m.why()));
     }
   }
 
@@ -530,9 +537,9 @@ exchange.wasted(new Decision.Wasted(self, slot.incarnation(), m.round(), r.steps
   }
 
   private Behavior<WorkerMessage> quit() {
-deregister(null, null);
-return Behaviors.stopped();
-}
+    deregister(null, null);
+    return Behaviors.stopped();
+  }
 
   private void deregister(@Nullable String failure, @Nullable ProcessEnd process) {
     PeerId self = slot.id();

@@ -1,7 +1,7 @@
 package org.estafette.actor.worker;
+
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.function.DoubleSupplier;
-
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Event;
@@ -14,9 +14,17 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface WorkerExchange permits ServerExchange, PeerExchange {
   /** What an exchange uses of its worker's actor. */
-record Parts(ActorContext<WorkerMessage> context, WorkerSetup setup, ServerRegistration server, WorkerSlot slot, LocalEffects local, WorkerFaults faults, WorkerInbox inbox, DoubleSupplier clock) {}
+  record Parts(
+      ActorContext<WorkerMessage> context,
+      WorkerSetup setup,
+      ServerRegistration server,
+      WorkerSlot slot,
+      LocalEffects local,
+      WorkerFaults faults,
+      WorkerInbox inbox,
+      DoubleSupplier clock) {}
 
-/** Handles a message that only this kind of worker receives; ignores others. */
+  /** Handles a message that only this kind of worker receives; ignores others. */
   void onMessage(WorkerMessage message);
 
   /** Whether there is a participant; there is none before the worker is registered. */

@@ -68,11 +68,12 @@ final class WorkerFaults {
     }
     Fault fault = FaultFormat.parse(m.fault());
     if (fault instanceof Fault.KillDriver) {
-killDriver.run();
-} else {
-activeFaults.begin(m.id(), fault, m.left(), m.seed());
-schedule.accept(new WorkerMessage.FaultOver(m.id()), Duration.ofNanos((long) (m.left() * 1e9)));
-}
+      killDriver.run();
+    } else {
+      activeFaults.begin(m.id(), fault, m.left(), m.seed());
+      schedule.accept(
+          new WorkerMessage.FaultOver(m.id()), Duration.ofNanos((long) (m.left() * 1e9)));
+    }
   }
 
   /** How many times a fault has taken effect at this node since the last report. */

@@ -1,5 +1,4 @@
 package org.estafette.actor.worker;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -9,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.training.process.ProcessFailure;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,8 @@ final class WorkerRestarter {
   }
 
   static Behavior<WorkerMessage> create(WorkerSetup setup) {
-    return Actors.withTimers((context, timers) -> new WorkerRestarter(context, timers, setup).start());
+    return Actors.withTimers(
+        (context, timers) -> new WorkerRestarter(context, timers, setup).start());
   }
 
   private void begin() {
@@ -50,7 +51,7 @@ final class WorkerRestarter {
   }
 
   private Behavior<WorkerMessage> start() {
-begin();
+    begin();
     return Behaviors.receive(WorkerMessage.class)
         .onMessage(WorkerMessage.Restart.class, Actors.staying(_ -> begin()))
         .onMessage(

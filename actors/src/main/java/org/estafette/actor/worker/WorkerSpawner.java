@@ -1,8 +1,8 @@
 package org.estafette.actor.worker;
-import akka.actor.typed.Behavior;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.MailboxSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
@@ -62,10 +62,11 @@ public final class WorkerSpawner {
   static ActorRef<WorkerMessage> start(
       ActorContext<?> context, WorkerSetup setup, String name, int failuresBefore) {
     Behavior<WorkerMessage> worker = TrainingActor.create(setup, failuresBefore);
-if (!setup.config().withoutServer()) {
-return context.spawn(worker, name);
-}
-MailboxRegistry.get(Adapter.toClassic(context.getSystem())).choose(() -> ConfiguredMailbox.create(setup.config()));
-return context.spawn(worker, name, MailboxSelector.fromConfig("estafette-update-mailbox"));
-}
+    if (!setup.config().withoutServer()) {
+      return context.spawn(worker, name);
+    }
+    MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
+        .choose(() -> ConfiguredMailbox.create(setup.config()));
+    return context.spawn(worker, name, MailboxSelector.fromConfig("estafette-update-mailbox"));
+  }
 }

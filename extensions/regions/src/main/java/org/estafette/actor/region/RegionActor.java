@@ -1,5 +1,4 @@
 package org.estafette.actor.region;
-import org.estafette.actor.control.Actors;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -10,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -49,8 +49,9 @@ public final class RegionActor extends AbstractBehavior<WorkerMessage> {
 
   /** Starts the server, which is neither watched nor replaced. */
   public static ActorRef<WorkerMessage> start(ActorContext<?> parent, RegionSetup setup) {
-    Behavior<WorkerMessage> server = Actors.withTimers((context, timers) -> new RegionActor(context, timers, setup));
-return parent.spawn(server, setup.key());
+    Behavior<WorkerMessage> server =
+        Actors.withTimers((context, timers) -> new RegionActor(context, timers, setup));
+    return parent.spawn(server, setup.key());
   }
 
   private RegionActor(

@@ -146,13 +146,11 @@ public final class RegionDriver implements ModelSource {
     }
     region.members.put(worker.id(), worker);
     long generation = setup.start().generation();
-setup.live().exchanges(worker.id().toString(), List.of(region.id.toString()), generation);
+    setup.live().exchanges(worker.id().toString(), List.of(region.id.toString()), generation);
     RegisteredWorker server = Objects.requireNonNull(workers.find(region.id));
     worker.tell(
-            new WorkerMessage.Registered(
-                worker.id().slot(),
-                worker.incarnation(), generation, server.endpoint(),
-                List.of()));
+        new WorkerMessage.Registered(
+            worker.id().slot(), worker.incarnation(), generation, server.endpoint(), List.of()));
   }
 
   @Override
@@ -175,7 +173,8 @@ setup.live().exchanges(worker.id().toString(), List.of(region.id.toString()), ge
           sendAway(member, "region " + region.name + " has lost its server");
         }
       } else if (region.members.remove(worker.id()) != null) {
-        setup.monitor()
+        setup
+            .monitor()
             .decided(setup.now(), new Decision.Left(worker.id(), worker.incarnation(), 0));
         tellMembers(region);
       }
@@ -287,15 +286,15 @@ setup.live().exchanges(worker.id().toString(), List.of(region.id.toString()), ge
       if (server != null && region.members.containsKey(new PeerId(m.slot()))) {
         tellMembers(region); // With each pull, so that a lost list is made up for.
         server.tell(
-                new WorkerMessage.NeighbourPull(
-                    m.run(),
-                    m.slot(),
-                    m.incarnation(),
-                    m.sequence(),
-                    m.generation(),
-                    m.version(),
-                    m.diverged(),
-                    m.secondsPerStep()));
+            new WorkerMessage.NeighbourPull(
+                m.run(),
+                m.slot(),
+                m.incarnation(),
+                m.sequence(),
+                m.generation(),
+                m.version(),
+                m.diverged(),
+                m.secondsPerStep()));
       }
     }
   }
@@ -317,22 +316,23 @@ setup.live().exchanges(worker.id().toString(), List.of(region.id.toString()), ge
         setup.monitor().decided(setup.now(), new Decision.Refused(h, p.refusal(), p.detail()));
       } else {
         RoundReport report = new RoundReport(p.steps(), p.tokens(), p.seconds(), p.meanLoss(), 0);
-        var applied = new Decision.Applied(h, report, Math.max(0, p.staleness()), p.weight(), 0, false);
-setup.monitor().appliedBySubserver(setup.now(), applied);
+        var applied =
+            new Decision.Applied(h, report, Math.max(0, p.staleness()), p.weight(), 0, false);
+        setup.monitor().appliedBySubserver(setup.now(), applied);
       }
     }
     for (RegionReport.Note note : m.notes()) {
       PeerId worker = new PeerId(note.worker());
       if (region.members.containsKey(worker)) {
-        var event = new Metric.WorkerEvent(setup.now(), worker.toString(), note.kind(), note.text());
-setup.monitor().workers().noted(event);
+        var event =
+            new Metric.WorkerEvent(setup.now(), worker.toString(), note.kind(), note.text());
+        setup.monitor().workers().noted(event);
       }
     }
     ServerMessage.OpenRound open = m.open();
     var steps = new UnpushedSteps(open.steps(), open.tokens(), open.meanLoss(), setup.now());
-setup.monitor().stepped(region.id, open.round(), steps);
+    setup.monitor().stepped(region.id, open.round(), steps);
   }
-
 
   @Override
   public boolean finished() {

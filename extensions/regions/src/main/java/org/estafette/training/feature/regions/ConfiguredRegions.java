@@ -19,17 +19,13 @@ import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.region.RegionServer;
 import org.estafette.memory.Float32Vector;
-import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.Exchange;
 import org.estafette.training.exchange.ServerPlans;
-import org.estafette.training.feed.StepBudget;
-import org.estafette.training.method.ConfiguredCodecs;
 import org.estafette.training.method.ConfiguredMethods;
-import org.estafette.training.plan.RunPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,21 +33,15 @@ import org.jspecify.annotations.Nullable;
  * A regional server applies the {@code outer} settings to its workers' pushes.
  */
 public final class ConfiguredRegions {
-  private final RunPlan plan;
+  private final Exchange.Setup setup;
   private final RunConfig config;
   private final Dataset dataset;
-  private final Layout layout;
-  private final StepBudget budget;
-  private final ConfiguredCodecs codecs;
   private final RegionsSection regions;
 
   public ConfiguredRegions(Exchange.Setup setup) {
-    this.plan = setup.plan();
+    this.setup = setup;
     this.config = setup.config();
     this.dataset = setup.feed().dataset();
-    this.layout = setup.model().trained();
-    this.budget = setup.feed().budget();
-    this.codecs = setup.codecs();
     this.regions = RegionsSection.of(config);
     if (dataset.shards() < regions.count()) {
       throw new ConfigException(
@@ -64,6 +54,7 @@ public final class ConfiguredRegions {
 
   /** The global server. It owns {@code parameters} from now on. */
   public Server globalServer(long run, Float32Vector parameters) {
+    long steps = setup.feed().budget().steps();
     int minSteps = config.localSteps().count() * regions.pushes();
     // Each region gets a shard of its own here, which only counts that region's steps.
     long[] sizes = new long[dataset.shards()];
@@ -77,19 +68,18 @@ public final class ConfiguredRegions {
                 1,
                 new StalenessPolicy.Constant(),
                 0,
-                new RegionServer.Steps(budget.steps(), regions.count(), minSteps),
+                new RegionServer.Steps(steps, regions.count(), minSteps),
                 GraceWindow.NONE,
                 new ShardChoice.Own(),
                 sizes,
-                budget.steps(),
+                steps,
                 ServerPlan.ScheduleScope.RUN,
                 config.seed())
             .with(ServerPlans.forObjective(guard, config));
     DelayedNesterov rule =
         new DelayedNesterov(regions.rate(), regions.momentum(), regions.count(), 0);
-    return codecs.encoding(
-        new ParameterServer(
-            plan, parameters, new LinearOuter(rule, parameters.length(), Precision.FLOAT32)));
+    LinearOuter outer = new LinearOuter(rule, parameters.length(), Precision.FLOAT32);
+    return setup.codecs().encoding(new ParameterServer(plan, parameters, outer));
   }
 
   /**
@@ -128,15 +118,16 @@ public final class ConfiguredRegions {
             .filter(shard -> shard % regions.count() == region)
             .toArray();
     long[] sizes = IntStream.of(shards).mapToLong(dataset::shardTokens).toArray();
-    ServerPlan own = ServerPlans.of(plan, run, Long.MAX_VALUE, sizes);
+    ServerPlan own = ServerPlans.of(setup.plan(), run, Long.MAX_VALUE, sizes);
+    long length = setup.model().trained().length();
     ParameterServer workers =
         new ParameterServer(
             real ? byArrival(own) : own,
-            Float32Vector.allocate(layout.length()),
-            ConfiguredMethods.outer(config, layout.length(), Precision.FLOAT32));
+            Float32Vector.allocate(length),
+            ConfiguredMethods.outer(config, length, Precision.FLOAT32));
     LocalSgdWorker worker = new LocalSgdWorker(run, timeout, Double.NaN);
     return new RegionServer(
-        encoder == null ? worker : codecs.encoding(worker, encoder, 1),
+        encoder == null ? worker : setup.codecs().encoding(worker, encoder, 1),
         workers,
         new RegionServer.Plan(regions.pushes(), regions.merge(), shards, real));
   }

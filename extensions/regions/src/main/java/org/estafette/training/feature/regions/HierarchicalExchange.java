@@ -5,7 +5,6 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.server.Server;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
-import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.CentralExchange;
 import org.estafette.training.exchange.NodeFootprint;
 import org.estafette.training.exchange.PortPlan;
@@ -15,16 +14,13 @@ public final class HierarchicalExchange extends CentralExchange {
   /** The main server has the momentum and the buffer of delayed Nesterov. */
   private static final int OUTER_VECTORS = 2;
 
-  private final RunConfig config;
-
   public HierarchicalExchange(Setup setup) {
     super(setup);
-    this.config = setup.config();
   }
 
   /** The names of the regions, in the order of their numbers. */
   public List<String> names() {
-    return RegionsSection.of(config).names();
+    return RegionsSection.of(setup().config()).names();
   }
 
   @Override
@@ -46,12 +42,13 @@ public final class HierarchicalExchange extends CentralExchange {
   @Override
   public Footprint nodeFootprint(int workers) {
     Footprint own = super.nodeFootprint(workers);
-    return RegionsSection.of(config).serve() ? own.plus(ofRegions(1, workers)) : own;
+    return RegionsSection.of(setup().config()).serve() ? own.plus(ofRegions(1, workers)) : own;
   }
 
   @Override
   protected Footprint ofLocalServers(long streamBytes) {
-    return ofRegions(RegionPlacement.local(config).size(), config.workers().count());
+    return ofRegions(
+        RegionPlacement.local(setup().config()).size(), setup().config().workers().count());
   }
 
   /**
