@@ -9,25 +9,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers metrics that are read from a changing value. The registry holds this record only weakly
- * as their state, but their functions keep it alive.
+ * Registers metrics that are read from a changing value. A registry holds a metric's state only
+ * weakly, so each function refers to this record itself.
  *
  * @param prefix of the metrics' names
- * @param common the tags that all of them have
  */
-record Meters<T>(MeterRegistry registry, String prefix, Tags common, Supplier<T> source) {
-  /** Shows NaN while the value is null. Tags alternate between name and value. */
-  void gauge(String name, String what, Function<T, @Nullable Number> value, String... tags) {
+record Meters<T>(MeterRegistry registry, String prefix, Tags tags, Supplier<T> source) {
+  Meters<T> tagged(String name, String value) {
+    return new Meters<>(registry, prefix, tags.and(name, value), source);
+  }
+
+  /** The gauge shows NaN while its value is null. */
+  void gauge(String name, String what, Function<T, @Nullable Number> value) {
     Gauge.builder(prefix + name, this, _ -> read(value))
         .description(what)
-        .tags(common.and(tags))
+        .tags(tags)
         .register(registry);
   }
 
-  void counter(String name, String what, Function<T, @Nullable Number> value, String... tags) {
+  void counter(String name, String what, Function<T, @Nullable Number> value) {
     FunctionCounter.builder(prefix + name, this, _ -> read(value))
         .description(what)
-        .tags(common.and(tags))
+        .tags(tags)
         .register(registry);
   }
 

@@ -33,7 +33,7 @@ final class NodeMeters {
         g -> orNaN(g.leasedVectors()));
     node.gauge("mailbox.depth", "Updates waiting to be processed", g -> orNaN(g.mailboxDepth()));
     for (String check : List.of("joined", "device", "channel", "model")) {
-      node.gauge("node.ready", "1 if the check passes", _ -> passes(check), "check", check);
+      node.tagged("check", check).gauge("node.ready", "1 if the check passes", _ -> passes(check));
     }
     counters(new Meters<>(registry, "estafette.channel.", Tags.empty(), () -> channel));
   }
@@ -44,31 +44,25 @@ final class NodeMeters {
 
   private static void counters(Meters<ChannelStats> meters) {
     String frames = "Tensor frames";
-    meters.counter("frames", frames, ChannelStats::framesSent, "direction", "sent");
-    meters.counter("frames", frames, ChannelStats::framesReceived, "direction", "received");
+    meters.tagged("direction", "sent").counter("frames", frames, ChannelStats::framesSent);
+    meters.tagged("direction", "received").counter("frames", frames, ChannelStats::framesReceived);
     String bytes = "Bytes of tensor frames";
-    meters.counter("bytes", bytes, ChannelStats::bytesSent, "direction", "sent");
-    meters.counter("bytes", bytes, ChannelStats::bytesReceived, "direction", "received");
+    meters.tagged("direction", "sent").counter("bytes", bytes, ChannelStats::bytesSent);
+    meters.tagged("direction", "received").counter("bytes", bytes, ChannelStats::bytesReceived);
     String links = "Streams to peers";
-    meters.counter("links", links, ChannelStats::linksOpened, "event", "opened");
-    meters.counter("links", links, ChannelStats::linksLost, "event", "lost");
+    meters.tagged("event", "opened").counter("links", links, ChannelStats::linksOpened);
+    meters.tagged("event", "lost").counter("links", links, ChannelStats::linksLost);
     for (SendOutcome outcome : SendOutcome.values()) {
       if (outcome != SendOutcome.SENT) {
-        meters.counter(
-            "unsent",
-            "Frames that were not sent",
-            c -> c.unsent(outcome),
-            "outcome",
-            word(outcome));
+        meters
+            .tagged("outcome", word(outcome))
+            .counter("unsent", "Frames that were not sent", c -> c.unsent(outcome));
       }
     }
     for (DropReason reason : DropReason.values()) {
-      meters.counter(
-          "refused",
-          "Frames that were not delivered",
-          c -> c.refused(reason),
-          "reason",
-          word(reason));
+      meters
+          .tagged("reason", word(reason))
+          .counter("refused", "Frames that were not delivered", c -> c.refused(reason));
     }
     meters.counter(
         "back.pressured", "Times that a peer's stream was full", ChannelStats::backPressured);

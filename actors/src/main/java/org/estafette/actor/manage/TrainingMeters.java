@@ -96,19 +96,15 @@ final class TrainingMeters implements AutoCloseable {
   }
 
   private void gauges() {
-    String release = status.identity().release();
-    String strategy = status.identity().strategy();
-    meters.gauge(
-        "release",
-        "Release and strategy of this run",
-        _ -> 1,
-        "release",
-        release,
-        "strategy",
-        strategy);
+    meters
+        .tagged("release", status.identity().release())
+        .tagged("strategy", status.identity().strategy())
+        .gauge("release", "Release and strategy of this run", _ -> 1);
     for (RunState state : RunState.values()) {
       String what = "1 for the state that the run is in";
-      meters.gauge("run.state", what, s -> s.state() == state ? 1 : 0, "state", state.json());
+      meters
+          .tagged("state", state.json())
+          .gauge("run.state", what, s -> s.state() == state ? 1 : 0);
     }
     meters.gauge("run.seconds", "Time since the run began", r -> r.progress().seconds());
     meters.gauge(
@@ -184,7 +180,7 @@ final class TrainingMeters implements AutoCloseable {
   }
 
   private void message(String use, Function<RunStatus, @Nullable Number> value) {
-    meters.counter("exchanges", "Neighbours' messages, by outcome", value, "message", use);
+    meters.tagged("message", use).counter("exchanges", "Neighbours' messages, by outcome", value);
   }
 
   private static double age(RunStatus s) {
@@ -196,8 +192,10 @@ final class TrainingMeters implements AutoCloseable {
   }
 
   private void pushes(String outcome, String reason, Function<RunStatus, @Nullable Number> value) {
-    meters.counter(
-        "pushes", "Pushes received, by outcome", value, "outcome", outcome, "reason", reason);
+    meters
+        .tagged("outcome", outcome)
+        .tagged("reason", reason)
+        .counter("pushes", "Pushes received, by outcome", value);
   }
 
   private void on(LiveEvent event) {

@@ -63,13 +63,13 @@ final class WorkerMeters {
         w -> w.lastSeconds() == null ? Double.NaN : Math.max(0, now - w.lastSeconds()));
     meters.gauge("round.seconds", "How long its newest round took", w -> roundSeconds.get(worker));
     String pushes = "Its pushes, by outcome";
-    meters.counter("pushes", pushes, w -> w.outcomes().accepted(), "outcome", "accepted");
-    meters.counter("pushes", pushes, w -> w.outcomes().merged(), "outcome", "merged");
-    meters.counter(
-        "pushes",
-        pushes,
-        w -> w.outcomes().refused().values().stream().mapToLong(Long::longValue).sum(),
-        "outcome",
-        "refused");
+    meters.tagged("outcome", "accepted").counter("pushes", pushes, w -> w.outcomes().accepted());
+    meters.tagged("outcome", "merged").counter("pushes", pushes, w -> w.outcomes().merged());
+    meters
+        .tagged("outcome", "refused")
+        .counter(
+            "pushes",
+            pushes,
+            w -> w.outcomes().refused().values().stream().mapToLong(Long::longValue).sum());
   }
 }

@@ -221,11 +221,8 @@ final class PeerGroup {
     generation++;
     setup.monitor().graph(setup.now(), generation, lost);
     WorkerMessage.LiveWorkers present = liveWorkers();
-    setup
-        .live()
-        .graph(
-            notes.graphOf(present.live().stream().map(a -> PeerId.worker(a.slot())).toList()),
-            generation);
+    List<PeerId> ids = present.live().stream().map(a -> PeerId.worker(a.slot())).toList();
+    setup.live().graph(notes.graphOf(ids), generation);
     workers.tellAll(present);
     String repaired = lost ? ", the graph is repaired" : "";
     context.getLog().info("epoch {}: {} workers{}", generation, workers.all().size(), repaired);

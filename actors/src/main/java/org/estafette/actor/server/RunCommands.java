@@ -3,6 +3,7 @@ package org.estafette.actor.server;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.training.config.RunConfig;
 import org.estafette.training.monitor.RunControl.Reply;
 
 /** Carries out an operator's commands. Used by the actor's thread. */
@@ -52,13 +53,15 @@ record RunCommands(RunActor.Components run, ScriptLoops loops, RunEnding ending)
     if (changed.validations()) {
       run.validations().startInterval();
     }
-    run.setup().checkpoints().keep(run.config().now().output().checkpoint().keep());
-    run.setup().checkpoints().store().keepOlder(run.config().now().output().checkpoint().older());
-    long tokens = run.config().now().tokens();
+    RunActor.Setup setup = run.setup();
+    RunConfig config = run.config().now();
+    setup.checkpoints().keep(config.output().checkpoint().keep());
+    setup.checkpoints().store().keepOlder(config.output().checkpoint().older());
+    long tokens = config.tokens();
     if (changed.tokens()) {
       loops.limit();
-      run.setup().budget().endedByScripts(false);
-      run.setup().monitor().budget(tokens);
+      setup.budget().endedByScripts(false);
+      setup.monitor().budget(tokens);
       run.model().budget(tokens);
     }
   }

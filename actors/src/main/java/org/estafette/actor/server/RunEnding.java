@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunEnding {
   private final RunActor.Components run;
+  private final ModelSource model;
   private final @Nullable ScoringNodes scoring;
   private final ScriptLength length;
   private final RunMonitor monitor;
@@ -41,6 +42,7 @@ final class RunEnding {
 
   RunEnding(RunActor.Components run, ScriptLength length) {
     this.run = run;
+    this.model = run.model();
     this.length = length;
     this.scoring = run.scoring();
     this.monitor = run.setup().monitor();
@@ -74,19 +76,19 @@ final class RunEnding {
 
   /** Interrupts the run once the rounds are in for which {@link #awaitLastRounds} waits. */
   void reviewLastRounds() {
-    if (lastRounds != null && lastRounds.areIn(run.workers()) && !run.model().isExchanging()) {
+    if (lastRounds != null && lastRounds.areIn(run.workers()) && !model.isExchanging()) {
       stop(RunEnd.INTERRUPTED);
     }
   }
 
   /** The workers whose rounds to await. Without a server, the source names only the slowest. */
   private List<PeerId> busy() {
-    return run.setup().config().withoutServer() && !run.model().busy().isEmpty()
+    return run.setup().config().withoutServer() && !model.busy().isEmpty()
         ? run.workers().all().stream()
             .map(RegisteredWorker::id)
-            .filter(id -> run.model().whyUnused(id).isEmpty())
+            .filter(id -> model.whyUnused(id).isEmpty())
             .toList()
-        : run.model().busy();
+        : model.busy();
   }
 
   void awaitLastRounds() {
@@ -108,7 +110,7 @@ final class RunEnding {
   }
 
   private String whatAnInterruptDoes() {
-    if (!run.model().absence().isEmpty()) {
+    if (!model.absence().isEmpty()) {
       return "there is nothing new to save";
     }
     if (ending instanceof RunEnd.Finished && (!validatedLast || run.validations().inProgress())) {
@@ -134,13 +136,13 @@ final class RunEnding {
     run.pauses().over();
     run.setup().faults().ending();
     log.stopping(end);
-    run.links()
-        .pingAll(); // For the summary; the answers come while the last checkpoint is written.
+    // The pings are for the summary. Their answers come while the last checkpoint is written.
+    run.links().pingAll();
     if (scoring != null && end instanceof RunEnd.Finished) {
       scoring.finished();
     }
     run.workers().all().forEach(run.slowLines()::roundsEnd);
-    run.model().end(end);
+    model.end(end);
   }
 
   boolean validatesLast() {
@@ -150,10 +152,10 @@ final class RunEnding {
   /** Saves the final model, validates it if the budget is used up, and completes the result. */
   void conclude() {
     RunEnd end = ending;
-    if (end == null || over || !run.model().ended()) {
+    if (end == null || over || !model.ended()) {
       return;
     }
-    ServerState last = run.model().last();
+    ServerState last = model.last();
     monitor.endSteps(run.setup().now());
     // Saving comes first, because a validation may take long, or hang with its machine.
     if (!run.checkpoints().inProgress() && !savedLast && last != null) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunMembers {
   private final RunActor.Components run;
+  private final ModelSource model;
   private final RunActor.Setup setup;
   private final WorkerRegistry workers;
   private final MemberMonitor nodes;
@@ -34,6 +35,7 @@ final class RunMembers {
       Optional<WorkerAnswers> answers,
       RunEnding ending) {
     this.run = run;
+    this.model = run.model();
     this.setup = run.setup();
     this.workers = run.workers();
     this.scoring = run.scoring();
@@ -56,7 +58,7 @@ final class RunMembers {
       }
       return;
     }
-    if (workers.wasReplaced(m.worker()) || !keys.admits(m, setup.now()) || !run.model().admits(m)) {
+    if (workers.wasReplaced(m.worker()) || !keys.admits(m, setup.now()) || !model.admits(m)) {
       return;
     }
     CrashInjection.reached(CrashInjection.HELLO);
@@ -64,13 +66,12 @@ final class RunMembers {
     RegisteredWorker known = workers.find(m.worker());
     if (known != null) {
       run.scripts().welcome(known);
-      run.model().welcome(known); // The reply was lost, or is still in flight.
+      model.welcome(known); // The reply was lost, or is still in flight.
       run.pauses().tell(known);
       return;
     }
     gone(workers.replace(m.key()), MemberMonitor.Cause.REPLACED);
-    RegisteredWorker worker =
-        workers.register(m.key(), run.model().slot(m), m.worker(), m.endpoint());
+    RegisteredWorker worker = workers.register(m.key(), model.slot(m), m.worker(), m.endpoint());
     keys.registered(worker, m.facts());
     if (m.wantsModel()) {
       workers.promiseModel(worker);
@@ -82,13 +83,13 @@ final class RunMembers {
     setup.live().registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
     monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
     boolean ownData = m.facts().ownData();
-    run.model().admit(worker.id(), ownData, m.facts().dividesSteps());
+    model.admit(worker.id(), ownData, m.facts().dividesSteps());
     reviewExtraSteps();
     answers.ifPresent(a -> a.joined(worker, ownData));
     run.scripts().welcome(worker);
-    run.model().welcome(worker);
+    model.welcome(worker);
     run.pauses().tell(worker);
-    run.model().joined(worker);
+    model.joined(worker);
     if (setup.config().withoutServer()) {
       run.gate().ready(worker.id(), worker.incarnation()); // Its neighbours will wait for it.
     }
@@ -152,7 +153,7 @@ final class RunMembers {
 
   /** Quarantines a worker for its answers, or dismisses it if the run has no quarantine for it. */
   void setAside(RegisteredWorker worker, String why) {
-    if (!ending.hasBegun() && workers.trains(worker) && !run.model().quarantine(worker.id(), why)) {
+    if (!ending.hasBegun() && workers.trains(worker) && !model.quarantine(worker.id(), why)) {
       dismiss(worker, "for its answers: " + why);
     }
   }
@@ -181,7 +182,7 @@ final class RunMembers {
   }
 
   void dismissOverdueGuests() {
-    List<PeerId> ids = run.pauses().paused() ? run.gate().unready() : run.model().busy();
+    List<PeerId> ids = run.pauses().paused() ? run.gate().unready() : model.busy();
     List<RegisteredWorker> between =
         run.pauses().paused() ? List.of() : run.scripts().betweenLoops();
     List<RegisteredWorker> present = workers.present();
@@ -214,7 +215,7 @@ final class RunMembers {
     run.pauses().gone(worker.id());
     setup.faults().left(worker.id(), worker.incarnation());
     reviewExtraSteps();
-    run.model().left(worker, cause.orderly());
+    model.left(worker, cause.orderly());
   }
 
   /**
@@ -226,7 +227,7 @@ final class RunMembers {
         setup.budget().byEpochs()
             && (setup.start().hasWorkers()
                 || workers.all().stream().anyMatch(w -> !monitor.machines().hasOwnData(w.id())));
-    run.model().extraSteps(extra);
+    model.extraSteps(extra);
     monitor.work().extraSteps(extra);
   }
 

@@ -1,6 +1,7 @@
 package org.estafette.actor.server;
 
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -158,6 +159,7 @@ final class WorkerEvaluator implements ModelEvaluator {
     long id =
         requests.await(
             worker,
+            Duration.ZERO,
             m -> {
               if (m != null && m.measured()) {
                 withData.add(worker);
@@ -193,6 +195,7 @@ final class WorkerEvaluator implements ModelEvaluator {
     long id =
         requests.await(
             worker,
+            Duration.ZERO,
             m -> {
               if (slow && m != null && m.measured()) {
                 lineFreeAt = askedAt + (clock.getAsDouble() - askedAt) / SHARE_OF_LINE;
@@ -216,6 +219,7 @@ final class WorkerEvaluator implements ModelEvaluator {
     long id =
         requests.await(
             worker,
+            Duration.ZERO,
             m -> {
               if (m != null && m.measured()) {
                 lowest.bestHas(new Score(m.loss(), m.accuracy()));
@@ -242,6 +246,7 @@ final class WorkerEvaluator implements ModelEvaluator {
     long id =
         requests.await(
             worker,
+            Duration.ZERO,
             m -> {
               if (m != null && m.measured()) {
                 untrained.put(worker.id(), m.loss());

@@ -173,9 +173,8 @@ public final class RegionDriver implements ModelSource {
           sendAway(member, "region " + region.name + " has lost its server");
         }
       } else if (region.members.remove(worker.id()) != null) {
-        setup
-            .monitor()
-            .decided(setup.now(), new Decision.Left(worker.id(), worker.incarnation(), 0));
+        Decision left = new Decision.Left(worker.id(), worker.incarnation(), 0);
+        setup.monitor().decided(setup.now(), left);
         tellMembers(region);
       }
     }
