@@ -1,6 +1,7 @@
 package org.estafette.actor.chaos;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
@@ -43,9 +45,9 @@ public final class FaultInjection implements FaultHooks {
 
   private static final long MAX_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  private final int ownWorkers;
-  private final boolean ownsDriver;
-  private final FaultPlan plan;
+  final int ownWorkers;
+  final boolean ownsDriver;
+  final FaultPlan plan;
   private final NodeFaults activeFaults = new NodeFaults("coordinator");
   private final CompletableFuture<ActorRef<FaultCoordinator.Message>> coordinator =
       new CompletableFuture<>();
@@ -81,10 +83,6 @@ public final class FaultInjection implements FaultHooks {
     return activeFaults;
   }
 
-  FaultPlan plan() {
-    return plan;
-  }
-
   public void processes(ProcessKiller killer) {
     processes = killer;
   }
@@ -103,14 +101,6 @@ public final class FaultInjection implements FaultHooks {
     guests = guestNames;
     hosts = all;
     hostsOfWorkers = ofWorkers;
-  }
-
-  int ownWorkers() {
-    return ownWorkers;
-  }
-
-  boolean ownsDriver() {
-    return ownsDriver;
   }
 
   Set<String> guests() {
@@ -149,10 +139,10 @@ public final class FaultInjection implements FaultHooks {
       ResumePosition position,
       TensorPort port,
       long first) {
-    coordinator.complete(
-        context.spawn(
-            FaultCoordinator.create(this, clock, position, port, first, this::tellServer),
-            "faults"));
+    Behavior<FaultCoordinator.Message> behavior =
+        Actors.withTimers(
+            (own, timers) -> new FaultCoordinator(own, timers, this, clock, position, port, first));
+    coordinator.complete(context.spawn(behavior, "faults"));
   }
 
   /** Ends all faults: the node shuts down. */
@@ -174,7 +164,7 @@ public final class FaultInjection implements FaultHooks {
   /**
    * Delivers at once, or when the run's actor is up: the faults of a short run must not be lost.
    */
-  private synchronized void tellServer(ServerMessage message) {
+  synchronized void tellServer(ServerMessage message) {
     Consumer<ServerMessage> to = serving;
     if (to == null) {
       buffered.add(message);

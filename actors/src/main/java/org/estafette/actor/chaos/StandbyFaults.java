@@ -3,8 +3,8 @@ package org.estafette.actor.chaos;
 import akka.actor.RootActorPath;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Member;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.training.config.faultplan.FaultFormat;
 
@@ -20,7 +20,7 @@ public final class StandbyFaults {
   /** Spawns the actor that takes this standby's faults. */
   public static void listen(ActorContext<?> guardian, FaultInjection faults) {
     guardian.spawn(
-        Behaviors.<WorkerMessage>receiveMessage(message -> {
+        Actors.<WorkerMessage>handling(message -> {
           switch (message) {
             case WorkerMessage.Kill _ -> faults.crash();
             case WorkerMessage.InjectFault m ->
@@ -29,7 +29,6 @@ public final class StandbyFaults {
                     .begin(m.id(), FaultFormat.parse(m.fault()), m.left(), m.seed());
             default -> {}
           }
-          return Behaviors.same();
         }),
         ACTOR);
   }

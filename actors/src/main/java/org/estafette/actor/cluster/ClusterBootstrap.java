@@ -2,7 +2,6 @@ package org.estafette.actor.cluster;
 
 import akka.actor.Address;
 import akka.actor.AddressFromURIString;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
@@ -12,12 +11,12 @@ import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.JoinSeedNodes;
 import akka.cluster.typed.SelfUp;
-import akka.cluster.typed.Subscribe;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.HostPort;
@@ -75,24 +74,17 @@ final class ClusterBootstrap {
   }
 
   private Behavior<Message> start() {
-    ActorRef<SelfUp> up =
-        context.messageAdapter(SelfUp.class, s -> new Up(s.currentClusterState()));
-    Cluster.get(context.getSystem()).subscriptions().tell(new Subscribe<>(up, SelfUp.class));
+    Actors.followCluster(context, SelfUp.class, s -> new Up(s.currentClusterState()));
     lookUp();
     context.scheduleOnce(config.network().cluster().timeout(), context.getSelf(), new TimedOut());
     return Behaviors.receive(Message.class)
         .onMessage(Seeds.class, m -> found(m.seeds()))
-        .onMessage(NoSeeds.class, m -> none(m.why()))
+        .onMessage(NoSeeds.class, m -> lookAgain(m.why()))
         .onMessage(LookUp.class, m -> lookUp())
         .onMessage(Up.class, m -> up(m.state()))
         .onMessage(OtherCoordinator.class, m -> refuse(m.why()))
         .onMessage(TimedOut.class, m -> refuse(timeoutMessage()))
-        .onSignal(
-            PostStop.class,
-            s -> {
-              source.close();
-              return Behaviors.same();
-            })
+        .onSignal(PostStop.class, Actors.staying(_ -> source.close()))
         .build();
   }
 
@@ -118,12 +110,11 @@ final class ClusterBootstrap {
       List<Address> addresses = all.stream().map(ClusterBootstrap::address).toList();
       Cluster.get(context.getSystem()).manager().tell(new JoinSeedNodes(addresses));
     }
-    context.scheduleOnce(LOOKUP_INTERVAL, context.getSelf(), new LookUp());
-    return Behaviors.same();
+    return lookAgain(lastProblem);
   }
 
-  private Behavior<Message> none(String why) {
-    lastProblem = why;
+  private Behavior<Message> lookAgain(String problem) {
+    lastProblem = problem;
     context.scheduleOnce(LOOKUP_INTERVAL, context.getSelf(), new LookUp());
     return Behaviors.same();
   }

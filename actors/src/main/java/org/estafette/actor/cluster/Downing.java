@@ -4,7 +4,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.estafette.actor.control.Actors;
 import org.estafette.training.checkpoint.HeartbeatFile;
 
 /**
@@ -111,16 +111,12 @@ final class Downing {
    * @param dead the silence of a dead server
    */
   static Behavior<Tick> create(Supplier<Optional<Duration>> heartbeat, Duration dead) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> {
-          Downing downing = new Downing(context, heartbeat, dead);
-          context.spawn(Heartbeats.create(), "heartbeats");
-          timers.startTimerWithFixedDelay(new Tick(), TICK);
-          return Behaviors.receiveMessage(tick -> {
-            downing.decide();
-            return Behaviors.same();
-          });
-        }));
+    return Actors.withTimers((context, timers) -> {
+      Downing downing = new Downing(context, heartbeat, dead);
+      context.spawn(Heartbeats.create(), "heartbeats");
+      timers.startTimerWithFixedDelay(new Tick(), TICK);
+      return Actors.handling(_ -> downing.decide());
+    });
   }
 
   private void decide() {

@@ -3,12 +3,12 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.protocol.FileMessage;
 import org.estafette.training.files.FileSource;
 
@@ -20,15 +20,10 @@ final class FileActor {
   private FileActor() {}
 
   static void spawn(ActorContext<?> guardian, FileSource files) {
+    Behavior<FileMessage.Read> serving =
+        Actors.handling(read -> read.replyTo().tell(answer(files, read)));
     // Not on the threads for checkpoints and validation, which may be busy for minutes.
-    guardian.spawn(create(files), NAME, DispatcherSelector.blocking());
-  }
-
-  private static Behavior<FileMessage.Read> create(FileSource files) {
-    return Behaviors.receiveMessage(read -> {
-      read.replyTo().tell(answer(files, read));
-      return Behaviors.same();
-    });
+    guardian.spawn(serving, NAME, DispatcherSelector.blocking());
   }
 
   private static FileMessage.Piece answer(FileSource files, FileMessage.Read read) {

@@ -4,7 +4,6 @@ import akka.actor.Address;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterHeartbeatReceiver;
 import akka.cluster.ClusterHeartbeatSender.Heartbeat;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.actor.control.Actors;
 
 /**
  * Feeds Akka's failure detector in place of Akka's own heartbeats, so that only the paths to the
@@ -73,16 +73,12 @@ final class Heartbeats {
   }
 
   static Behavior<Object> create() {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> {
-          Heartbeats heartbeats = new Heartbeats(context);
-          timers.startTimerWithFixedDelay(
-              new Tick(), context.getSystem().settings().config().getDuration(DETECTOR + INTERVAL));
-          return Behaviors.receiveMessage(message -> {
-            heartbeats.on(message);
-            return Behaviors.same();
-          });
-        }));
+    return Actors.withTimers((context, timers) -> {
+      Heartbeats heartbeats = new Heartbeats(context);
+      timers.startTimerWithFixedDelay(
+          new Tick(), context.getSystem().settings().config().getDuration(DETECTOR + INTERVAL));
+      return Actors.handling(heartbeats::on);
+    });
   }
 
   private void on(Object message) {

@@ -2,11 +2,11 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.receptionist.Receptionist;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.training.config.RunConfig;
@@ -51,11 +51,7 @@ public final class LauncherRole extends Role {
   @Override
   void spawn(ActorContext<Runnable> guardian) {
     NodeActorSystem.formCluster(guardian.getSystem());
-    ActorRef<Receptionist.Listing> listings =
-        guardian.messageAdapter(
-            Receptionist.Listing.class,
-            listing -> () -> servers = listing.getServiceInstances(ServerMessage.KEY));
-    guardian.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, listings));
+    Actors.followService(guardian, ServerMessage.KEY, found -> () -> servers = found);
   }
 
   @Override

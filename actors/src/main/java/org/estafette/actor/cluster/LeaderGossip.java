@@ -4,7 +4,6 @@ import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent.ClusterDomainEvent;
@@ -12,11 +11,11 @@ import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.InternalClusterAction.SendGossipTo;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.typed.Subscribe;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.StreamSupport;
+import org.estafette.actor.control.Actors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,20 +52,11 @@ final class LeaderGossip {
   }
 
   static Behavior<?> create() {
-    return Behaviors.<Signal>setup(context ->
-        Behaviors.withTimers(timers -> {
-          LeaderGossip gossip = new LeaderGossip(context.getSystem(), timers);
-          akka.cluster.typed.Cluster.get(context.getSystem())
-              .subscriptions()
-              .tell(
-                  Subscribe.create(
-                      context.messageAdapter(ClusterDomainEvent.class, _ -> Signal.CHANGED),
-                      ClusterDomainEvent.class));
-          return Behaviors.receiveMessage(signal -> {
-            gossip.on(signal);
-            return Behaviors.same();
-          });
-        }));
+    return Actors.<Signal>withTimers((context, timers) -> {
+      LeaderGossip gossip = new LeaderGossip(context.getSystem(), timers);
+      Actors.followCluster(context, ClusterDomainEvent.class, _ -> Signal.CHANGED);
+      return Actors.handling(gossip::on);
+    });
   }
 
   private void on(Signal signal) {

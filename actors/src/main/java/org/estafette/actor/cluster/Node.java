@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
@@ -106,22 +107,10 @@ public final class Node implements JoinedNode {
       context.spawn(LeaderGossip.create(), "gossip");
       roles.forEach(role -> role.spawn(context));
       return Behaviors.receive(Runnable.class)
-          .onAnyMessage(task -> {
-            task.run();
-            return Behaviors.same();
-          })
+          .onAnyMessage(Actors.staying(Runnable::run))
           .onSignal(
-              Terminated.class,
-              actor -> {
-                roles.forEach(role -> role.terminated(actor));
-                return Behaviors.same();
-              })
-          .onSignal(
-              PostStop.class,
-              signal -> {
-                stopped.complete(null);
-                return Behaviors.same();
-              })
+              Terminated.class, Actors.staying(actor -> roles.forEach(r -> r.terminated(actor))))
+          .onSignal(PostStop.class, Actors.staying(_ -> stopped.complete(null)))
           .build();
     });
   }

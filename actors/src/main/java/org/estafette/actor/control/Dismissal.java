@@ -3,7 +3,6 @@ package org.estafette.actor.control;
 import akka.actor.ActorSystem;
 import akka.actor.RootActorPath;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.Member;
 import java.security.SecureRandom;
@@ -31,12 +30,7 @@ public record Dismissal(boolean down) implements ControlMessage {
    * @param obey may be called repeatedly
    */
   public static void listen(ActorContext<?> guardian, Consumer<Dismissal> obey) {
-    guardian.spawn(
-        Behaviors.<Dismissal>receiveMessage(order -> {
-          obey.accept(order);
-          return Behaviors.same();
-        }),
-        ACTOR);
+    guardian.spawn(Actors.handling(obey), ACTOR);
   }
 
   /**

@@ -45,6 +45,10 @@ public record RegisteredWorker(
     return numberInRun(key).isPresent();
   }
 
+  public void tell(WorkerMessage message) {
+    actor.tell(message);
+  }
+
   public boolean guest() {
     return endpoint.guest() != 0;
   }

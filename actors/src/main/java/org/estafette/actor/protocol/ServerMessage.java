@@ -16,6 +16,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.peer.RoundReceipt;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
@@ -180,7 +181,12 @@ public sealed interface ServerMessage {
       double secondsPerStep,
       long diverged,
       Pull.@Nullable Offer offer)
-      implements ServerMessage, ControlMessage {}
+      implements ServerMessage, ControlMessage {
+    public Header header() {
+      return new Header(
+          run, PeerId.worker(slot), incarnation, sequence, generation, version, diverged);
+    }
+  }
 
   /** {@link org.estafette.algorithm.KeyMessage} from a worker. */
   record Keys(
@@ -193,7 +199,12 @@ public sealed interface ServerMessage {
       long round,
       String topic,
       Map<Integer, byte[]> values)
-      implements ServerMessage, ControlMessage {}
+      implements ServerMessage, ControlMessage {
+    public Header header() {
+      return new Header(
+          run, PeerId.worker(slot), incarnation, sequence, generation, version, round);
+    }
+  }
 
   /** What becomes of a worker's process that has failed. */
   enum ProcessEnd {
@@ -278,6 +289,12 @@ public sealed interface ServerMessage {
     public NeighbourRefused {
       detail = PlainText.line(detail, PlainText.REASON);
     }
+
+    /** The header of the refused message. */
+    public Header header(long run) {
+      return new Header(
+          run, new PeerId(sender), senderIncarnation, sequence, generation, version, round);
+    }
   }
 
   /** A worker without a server has new neighbours. */
@@ -348,8 +365,20 @@ public sealed interface ServerMessage {
       @Nullable Scored scored)
       implements ServerMessage, ControlMessage {
 
+    public static Evaluated of(
+        int slot,
+        int incarnation,
+        long id,
+        @Nullable Score score,
+        String failure,
+        @Nullable Scored scored) {
+      double loss = score == null ? Double.NaN : score.loss();
+      double accuracy = score == null ? Double.NaN : score.accuracy();
+      return new Evaluated(slot, incarnation, id, score != null, loss, accuracy, failure, scored);
+    }
+
     public static Evaluated failed(int slot, int incarnation, long id, String why) {
-      return new Evaluated(slot, incarnation, id, false, Double.NaN, Double.NaN, why, null);
+      return of(slot, incarnation, id, null, why, null);
     }
   }
 

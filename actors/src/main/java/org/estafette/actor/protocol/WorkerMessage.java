@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.actor.mailbox.UpdateEnvelope;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.model.Sampling;
@@ -123,7 +124,12 @@ public sealed interface WorkerMessage {
       long version,
       long round,
       double secondsPerStep)
-      implements WorkerMessage, ControlMessage {}
+      implements WorkerMessage, ControlMessage {
+    public Header header() {
+      return new Header(
+          run, PeerId.worker(slot), incarnation, sequence, generation, version, round);
+    }
+  }
 
   /**
    * The run actor asks for the worker's parameters.

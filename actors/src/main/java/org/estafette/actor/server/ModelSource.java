@@ -5,6 +5,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.control.PausableTimers;
+import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.training.monitor.RunControl.Reply;
@@ -17,7 +18,12 @@ import org.estafette.training.monitor.RunControl.Reply;
 public interface ModelSource
     extends ModelWorkers, ModelLinks, ModelSteps, ModelStates, AutoCloseable {
   /** What a source needs of the run's actor. */
-  interface Run extends Admissions {
+  interface Run {
+    /** Handles a worker's registration again. */
+    void register(ServerMessage.Register registration);
+
+    /** Takes a worker out of the run for now. */
+    void sendAway(RegisteredWorker worker, String why);
 
     /** Whether a checkpoint is being written. */
     boolean saving();

@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.LiveConfig;
@@ -34,8 +36,10 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Update;
 import org.estafette.algorithm.scheduler.ExchangeTimes;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.Lease;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
@@ -45,6 +49,7 @@ import org.estafette.training.exchange.PortPlan;
 import org.estafette.training.feed.StepBudget;
 import org.estafette.training.model.ConfiguredModel;
 import org.estafette.training.monitor.LineAdvice;
+import org.estafette.training.monitor.LiveRun;
 import org.estafette.training.monitor.RunControl.Reply;
 import org.estafette.training.monitor.RunMonitor;
 import org.estafette.training.record.EventTopic;
@@ -113,6 +118,23 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return parts.model();
     }
 
+    long parameters() {
+      return model().layout().length();
+    }
+
+    public RunMonitor monitor() {
+      return log.monitor();
+    }
+
+    public LiveRun live() {
+      return log.live();
+    }
+
+    /** The seconds on the run's clock. */
+    public double now() {
+      return log.clock().getAsDouble();
+    }
+
     public StepBudget budget() {
       return parts.budget();
     }
@@ -138,6 +160,23 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
           .completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
     }
   }
+
+  /** The parts of the actor, for those that work with most of the others. */
+  record Components(
+      ActorContext<ServerMessage> context,
+      Setup setup,
+      LiveConfig config,
+      ModelSource model,
+      WorkerRegistry workers,
+      PauseController pauses,
+      StartGate gate,
+      LinkMonitor links,
+      SlowLines slowLines,
+      WorkerRequests requests,
+      @Nullable ScoringNodes scoring,
+      ValidationScheduler validations,
+      CheckpointScheduler checkpoints,
+      ScriptEndings scripts) {}
 
   private final Setup setup;
   private final RunMonitor monitor;
@@ -179,15 +218,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private @Nullable RuntimeException failure;
 
   public static Behavior<ServerMessage> create(Setup setup) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> {
-          try {
-            return new RunActor(context, timers, setup);
-          } catch (RuntimeException e) {
-            setup.fail(e);
-            throw e;
-          }
-        }));
+    return Actors.withTimers((context, timers) -> {
+      try {
+        return new RunActor(context, timers, setup);
+      } catch (RuntimeException e) {
+        setup.fail(e);
+        throw e;
+      }
+    });
   }
 
   private RunActor(
@@ -198,7 +236,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     setup
         .hosts()
         .begin(context, setup.start().generation(), new HostEvents(setup, context.getSelf()));
-    this.monitor = setup.log().monitor();
+    this.monitor = setup.monitor();
     this.log = setup.log();
     this.config = new LiveConfig(setup.config(), setup.start().origin(), log);
     PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, log.clock());
@@ -223,15 +261,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             setup.hosts()::cameFrom);
     this.links =
         new LinkMonitor(
-            monitor.machines(),
-            log.live(),
-            new LineProbes(setup.parts().model().layout().length()),
-            System::nanoTime);
+            monitor.machines(), log.live(), new LineProbes(setup.parameters()), System::nanoTime);
     this.unused = new UnusedWorkers(monitor);
     Consumer<String> linkNotes = text -> log.event(Metric.RunKind.NOTE, EventTopic.LINK.text(text));
     LineAdvice advice =
         new LineAdvice(
-            setup.parts().model().layout().length(),
+            setup.parameters(),
             !withoutServer,
             id -> Optional.ofNullable(workers.find(id)).filter(RegisteredWorker::guest).isPresent(),
             linkNotes);
@@ -244,21 +279,17 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             .orElseGet(() ->
                 switch (setup.parts().exchange()) {
                   case DecentralizedExchange _ -> new MeanModel(forSource);
-                  case CentralExchange _ -> new ServerDriver(context, pausable, setup, workers);
+                  case CentralExchange _ -> new ServerDriver(forSource);
                 });
     this.lines = new LineReview(model, links, workers, advice);
-    this.slowLines = new SlowLines(setup.config(), setup.model().layout().length(), model, links);
-    Executor io =
-        context
-            .getSystem()
-            .dispatchers()
-            .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
+    this.slowLines = new SlowLines(setup.config(), setup.parameters(), model, links);
+    DispatcherSelector forIo = DispatcherSelector.fromConfig("estafette-io-dispatcher");
+    Executor io = context.getSystem().dispatchers().lookup(forIo);
     TensorPort port = setup.port();
     this.requests = new WorkerRequests(context, setup);
     this.scoring =
         setup.parts().nodesValidate()
-            ? new ScoringNodes(
-                context.getSelf(), requests, slowLines, log, setup.servesData().getAsBoolean())
+            ? new ScoringNodes(context.getSelf(), setup, requests, slowLines)
             : null;
     Executor self = call -> context.getSelf().tell(new ServerMessage.ScorerCall(call));
     this.answers =
@@ -272,11 +303,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
                     self,
                     (worker, why) -> members().setAside(worker, why)));
     this.validations =
-        new ValidationScheduler(
-            context, model, monitor, log.clock(), config, evaluator(io), slowLines);
-    this.checkpoints =
-        new CheckpointScheduler(
-            context, timers, setup.checkpoints(), model, monitor, log, config, io);
+        new ValidationScheduler(context, log, model, config, evaluator(io), slowLines);
+    this.checkpoints = new CheckpointScheduler(context, timers, setup, model, config, io);
     this.loops =
         new ScriptLoops(
             monitor,
@@ -302,14 +330,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (model.loops().isPresent()) {
       monitor.follow(dividing);
     }
-    this.sink =
-        new UpdateSink(u ->
-            context
-                .getSelf()
-                .tell(
-                    u instanceof DirectShare share
-                        ? new ServerMessage.DirectArrived(share)
-                        : new ServerMessage.Deliver(u)));
+    this.sink = new UpdateSink(update -> context.getSelf().tell(arrival(update)));
     port.register(PeerId.SERVER, sink);
     if (model instanceof ServerDriver) {
       port.register(TensorPort.directOf(PeerId.SERVER), sink);
@@ -325,34 +346,27 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             monitor.gaps(),
             setup.config().workers().awaitNodes(),
             setup.config().network().gateway().awaitsMachines());
-    this.ending =
-        new RunEnding(
+    Components all =
+        new Components(
             context,
             setup,
+            config,
             model,
             workers,
             pauses,
+            gate,
             links,
             slowLines,
+            requests,
             scoring,
             validations,
             checkpoints,
-            length,
             scripts);
-    this.members =
-        new RunMembers(
-            context, setup, model, workers, nodes, pauses, gate, links, slowLines, requests,
-            scoring, answers, scripts, ending);
-    this.commands =
-        new RunCommands(
-            setup, config, model, workers, pauses, validations, checkpoints, loops, ending);
+    this.ending = new RunEnding(all, length);
+    this.members = new RunMembers(all, nodes, answers, ending);
+    this.commands = new RunCommands(all, loops, ending);
     this.telemetry = new WorkerTelemetry(setup, workers, nodes, answers);
-    this.waits =
-        new RunWaits(
-            new RunWaits.Parts(workers, model, pauses, gate, scripts, requests, checkpoints),
-            log,
-            setup.config().network().gateway().machines(),
-            System::nanoTime);
+    this.waits = new RunWaits(all);
     checkpoints.startInterval();
     setup.faults().serving(context.getSelf()::tell);
     runDueWork();
@@ -369,24 +383,25 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     return members;
   }
 
+  private static ServerMessage arrival(Update update) {
+    return update instanceof DirectShare share
+        ? new ServerMessage.DirectArrived(share)
+        : new ServerMessage.Deliver(update);
+  }
+
   private ModelEvaluator evaluator(Executor io) {
     RunParts parts = setup.parts();
     if (scoring != null) {
       NodeScorer scorer = new NodeScorer(scoring, parts, scoring.servesData());
-      return new Evaluator(
-          Validator.of(parts, () -> scorer, setup.checkpoints(), true, monitor.activity()::set),
-          scorer::runValidation);
+      return new Evaluator(validator(() -> scorer), scorer::runValidation);
     }
     return parts.engine().scores()
-        ? new Evaluator(
-            Validator.of(
-                parts,
-                parts.engine()::newScorer,
-                setup.checkpoints(),
-                true,
-                monitor.activity()::set),
-            io)
+        ? new Evaluator(validator(parts.engine()::newScorer), io)
         : new WorkerEvaluator(setup, requests, workers, slowLines, io);
+  }
+
+  private Validator validator(Supplier<Scorer> scorers) {
+    return Validator.of(setup.parts(), scorers, setup.checkpoints(), true, monitor.activity()::set);
   }
 
   @Override
@@ -407,7 +422,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         // Only the run's own workers end. Those of other machines wait for the run to be resumed.
         workers.all().stream()
             .filter(w -> RegisteredWorker.startedByRun(w.key()))
-            .forEach(w -> w.actor().tell(new WorkerMessage.RunOver("a reward has failed")));
+            .forEach(w -> w.tell(new WorkerMessage.RunOver("a reward has failed")));
         return Behaviors.stopped(); // Akka would print the user's traceback once more.
       }
       throw e;
@@ -447,10 +462,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.NodeFailed m -> members.failed(m);
       case ServerMessage.MachinesJoined m -> gate.machinesJoined();
       case ServerMessage.PingDue m -> {
-        reviewLines();
+        lines.review(setup.now(), ending.hasBegun() ? ExchangeTimes.NONE : model.exchangeTimes());
         model.tick();
         if (!ending.hasBegun()) {
-          unused.update(log.clock().getAsDouble(), workers.all(), model::whyUnused);
+          unused.update(setup.now(), workers.all(), model::whyUnused);
           waits.whileTraining();
           members.dismissOverdueGuests();
           dividing.due(loops::couldDivide).ifPresent(this::note);
@@ -473,7 +488,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.CheckpointDue m -> checkpoints.intervalOver();
       case ServerMessage.CheckpointDone m -> checkpoints.done(m);
       case ServerMessage.FaultReport m -> setup.faults().reported(m);
-      case ServerMessage.FaultOccurred m -> monitor.fault(log.clock().getAsDouble(), m.event());
+      case ServerMessage.FaultOccurred m -> monitor.fault(setup.now(), m.event());
       case ServerMessage.FreezeServer m -> setup.faults().freeze(m.seconds());
       case ServerMessage.CrashServer m -> setup.faults().crash();
       case ServerMessage.MailboxFailed m -> throw m.cause();
@@ -534,7 +549,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private void validateAndSave() {
     boolean save = checkpoints.due() && model.atRest();
     boolean validate = validations.due();
-    if (PortPlan.large(setup.model().layout().length() * Float.BYTES)) {
+    if (PortPlan.large(setup.parameters() * Float.BYTES)) {
       // Each keeps a version of the model in memory, so they begin together or take turns.
       save &=
           !validations.inProgress()
@@ -549,11 +564,6 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (state != null && validate) {
       validations.start(state, false);
     }
-  }
-
-  private void reviewLines() {
-    ExchangeTimes times = !ending.hasBegun() ? model.exchangeTimes() : ExchangeTimes.NONE;
-    lines.review(log.clock().getAsDouble(), times);
   }
 
   private long tokensThatEnd() {

@@ -7,6 +7,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.DoubleSupplier;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.ModelState;
@@ -49,17 +50,16 @@ final class ValidationScheduler implements AutoCloseable {
 
   ValidationScheduler(
       ActorContext<ServerMessage> context,
+      EventLog log,
       ModelStates model,
-      RunMonitor monitor,
-      DoubleSupplier clock,
       LiveConfig config,
       ModelEvaluator evaluator,
       SlowLines slowLines) {
     this.slowLines = slowLines;
     this.context = context;
     this.model = model;
-    this.monitor = monitor;
-    this.clock = clock;
+    this.monitor = log.monitor();
+    this.clock = log.clock();
     this.config = config;
     this.evaluator = evaluator;
     this.validator = evaluator instanceof Evaluator own ? own.validator() : null;

@@ -174,7 +174,7 @@ final class WorkerEvaluator implements ModelEvaluator {
               }
             });
     lastRequests.put(worker.id(), id);
-    worker.actor().tell(new WorkerMessage.EvaluateCopy(id));
+    worker.tell(new WorkerMessage.EvaluateCopy(id));
   }
 
   private void send(RegisteredWorker worker, Request request) {

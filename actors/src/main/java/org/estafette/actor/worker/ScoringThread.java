@@ -12,6 +12,7 @@ import org.estafette.actor.protocol.ServerMessage.Scored;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.protocol.WorkerMessage.ForScorer;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.TextGenerator;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.algorithm.train.Scorer;
@@ -158,17 +159,8 @@ final class ScoringThread extends Thread {
   private void answer(Asked as, long id, Supplier<Result> work) {
     try {
       Result r = work.get();
-      Measurement m = r.measured();
-      tell.accept(
-          new Evaluated(
-              as.slot(),
-              as.incarnation(),
-              id,
-              m != null,
-              m == null ? Double.NaN : m.score().loss(),
-              m == null ? Double.NaN : m.score().accuracy(),
-              "",
-              r.scored()));
+      Score score = r.measured() == null ? null : r.measured().score();
+      tell.accept(Evaluated.of(as.slot(), as.incarnation(), id, score, "", r.scored()));
     } catch (RuntimeException | OutOfMemoryError e) {
       if (!ending) {
         LOG.warn("cannot validate for the coordinator, training continues: {}", e.toString());

@@ -3,8 +3,8 @@ package org.estafette.actor.worker;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
-import akka.actor.typed.receptionist.Receptionist;
 import java.time.Duration;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
@@ -40,20 +40,6 @@ public final class ServerRegistration {
   public ServerRegistration(
       ActorContext<WorkerMessage> context,
       TimerScheduler<WorkerMessage> timers,
-      WorkerSetup setup) {
-    this(
-        context,
-        timers,
-        setup.key(),
-        setup.config(),
-        setup.port(),
-        setup.facts(),
-        setup.subserver().map(WorkerSetup.Subserver::role).orElse(null));
-  }
-
-  public ServerRegistration(
-      ActorContext<WorkerMessage> context,
-      TimerScheduler<WorkerMessage> timers,
       String key,
       RunConfig config,
       TensorPort port,
@@ -66,11 +52,7 @@ public final class ServerRegistration {
     this.port = port;
     this.facts = facts;
     this.role = role;
-    ActorRef<Receptionist.Listing> listing =
-        context.messageAdapter(
-            Receptionist.Listing.class,
-            l -> new WorkerMessage.Servers(l.getServiceInstances(ServerMessage.KEY)));
-    context.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, listing));
+    Actors.followService(context, ServerMessage.KEY, WorkerMessage.Servers::new);
   }
 
   public void onServers(WorkerMessage.Servers m) {

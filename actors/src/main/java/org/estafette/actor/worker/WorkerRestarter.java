@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
+import org.estafette.actor.control.Actors;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.training.process.ProcessFailure;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +39,8 @@ final class WorkerRestarter {
   }
 
   static Behavior<WorkerMessage> create(WorkerSetup setup) {
-    return Behaviors.setup(c ->
-        Behaviors.withTimers(t -> {
-          WorkerRestarter restarter = new WorkerRestarter(c, t, setup);
-          restarter.begin();
-          return restarter.behavior();
-        }));
+    return Actors.withTimers(
+        (context, timers) -> new WorkerRestarter(context, timers, setup).start());
   }
 
   private void begin() {
@@ -53,14 +50,10 @@ final class WorkerRestarter {
     worker = next;
   }
 
-  private Behavior<WorkerMessage> behavior() {
+  private Behavior<WorkerMessage> start() {
+    begin();
     return Behaviors.receive(WorkerMessage.class)
-        .onMessage(
-            WorkerMessage.Restart.class,
-            m -> {
-              begin();
-              return Behaviors.same();
-            })
+        .onMessage(WorkerMessage.Restart.class, Actors.staying(_ -> begin()))
         .onMessage(
             WorkerMessage.Stop.class,
             m -> {

@@ -2,6 +2,7 @@ package org.estafette.actor.worker;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
 import akka.actor.typed.MailboxSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
@@ -60,15 +61,12 @@ public final class WorkerSpawner {
    */
   static ActorRef<WorkerMessage> start(
       ActorContext<?> context, WorkerSetup setup, String name, int failuresBefore) {
-    if (setup.config().withoutServer()) {
-      MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
-          .choose(() -> ConfiguredMailbox.create(setup.config()));
+    Behavior<WorkerMessage> worker = TrainingActor.create(setup, failuresBefore);
+    if (!setup.config().withoutServer()) {
+      return context.spawn(worker, name);
     }
-    return setup.config().withoutServer()
-        ? context.spawn(
-            TrainingActor.create(setup, failuresBefore),
-            name,
-            MailboxSelector.fromConfig("estafette-update-mailbox"))
-        : context.spawn(TrainingActor.create(setup, failuresBefore), name);
+    MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
+        .choose(() -> ConfiguredMailbox.create(setup.config()));
+    return context.spawn(worker, name, MailboxSelector.fromConfig("estafette-update-mailbox"));
   }
 }
