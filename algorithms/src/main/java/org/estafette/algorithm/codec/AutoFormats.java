@@ -18,39 +18,12 @@ public final class AutoFormats {
 
   private final List<Format> all = new ArrayList<>();
 
-  /** A compression level, and one of its fragments. */
-  public static final class Format {
-    private final int number;
-    private final Level level;
-    private final int turn;
-    private final Encoding encoding;
-    private final Packing packing;
-
-    private Format(int number, Level level, int turn, Encoding encoding, Packing packing) {
-      this.level = level;
-      this.turn = turn;
-      this.number = number;
-      this.encoding = encoding;
-      this.packing = packing;
-    }
-
-    public int number() {
-      return number;
-    }
-
-    /** The number of the fragment; 0 if the format carries the whole model. */
-    public int turn() {
-      return turn;
-    }
-
-    public Encoding encoding() {
-      return encoding;
-    }
-
-    public Level level() {
-      return level;
-    }
-
+  /**
+   * A compression level, and one of its fragments.
+   *
+   * @param turn the number of the fragment; 0 if the format carries the whole model
+   */
+  public record Format(int number, Level level, int turn, Encoding encoding, Packing packing) {
     /** Its bits for each parameter of the model. */
     public double bits() {
       return level.perParameter();
@@ -100,15 +73,11 @@ public final class AutoFormats {
         new CodecProvider.Request(layout, 0, OptionValues.of(List.of(), Map.of()));
     for (Level level : AutoProvider.LEVELS) {
       PushCodec codec = AutoProvider.codec(level, request);
+      Encoding encoding = AutoProvider.provider(level).encoding();
       for (int turn = 0; turn < level.fragments(); turn++) {
         codec.round(turn, Double.NaN);
-        all.add(
-            new Format(
-                all.size(),
-                level,
-                turn,
-                AutoProvider.provider(level).encoding(),
-                Objects.requireNonNull(Packing.of(codec))));
+        Packing packing = Objects.requireNonNull(Packing.of(codec));
+        all.add(new Format(all.size(), level, turn, encoding, packing));
       }
     }
   }

@@ -90,13 +90,9 @@ public final class AutoProvider implements CodecProvider {
   /** Creates the codec of a level, for use with error feedback. */
   static PushCodec codec(Level level, Request request) {
     CodecProvider provider = provider(level);
+    OptionValues defaults = OptionValues.of(provider.methodInfo().options(), Map.of());
     Request own =
-        new Request(
-                request.layout(),
-                request.seed(),
-                OptionValues.of(provider.methodInfo().options(), Map.of()))
-            .with(true)
-            .on(request.kernels());
+        new Request(request.layout(), request.seed(), defaults, true).on(request.kernels());
     return level.fragments() > 1 ? FragmentsProvider.codec(own, level) : provider.create(own);
   }
 
@@ -117,10 +113,8 @@ public final class AutoProvider implements CodecProvider {
   }
 
   private static final class Codec implements PushCodec, Packing.Source, PartialCodec {
-    private final Layout layout;
     private final Request request;
     private final Map<Level, PushCodec> codecs = new HashMap<>();
-    private final int flushEvery;
 
     /** One error buffer shared by all codecs; null until a push has been compressed. */
     private @Nullable ErrorFeedback feedback;
@@ -139,8 +133,6 @@ public final class AutoProvider implements CodecProvider {
     private double bytesPerSecond = Double.POSITIVE_INFINITY;
 
     Codec(Request request) {
-      this.layout = request.layout();
-      this.flushEvery = request.flushEvery();
       this.request = request;
     }
 
@@ -161,7 +153,7 @@ public final class AutoProvider implements CodecProvider {
     @Override
     public void round(long number, double roundSeconds) {
       seconds = roundSeconds;
-      flushes = ErrorFeedback.flushes(number, flushEvery);
+      flushes = ErrorFeedback.flushes(number, request.flushEvery());
       turn = number;
     }
 
@@ -210,7 +202,7 @@ public final class AutoProvider implements CodecProvider {
     public boolean encodesNext() {
       return feedback != null
           || (wanted != null && wanted.isLong())
-          || !fitsLink(Float.BYTES * layout.length(), overlaps);
+          || !fitsLink(Float.BYTES * request.layout().length(), overlaps);
     }
 
     @Override
@@ -232,12 +224,10 @@ public final class AutoProvider implements CodecProvider {
     }
 
     private ErrorFeedback ensureFeedback() {
-      ErrorFeedback started = feedback;
-      if (started == null) {
-        started = new ErrorFeedback(of(FINEST), request.flushing(0));
-        feedback = started;
+      if (feedback == null) {
+        feedback = new ErrorFeedback(of(FINEST), request.flushing(0));
       }
-      return started;
+      return feedback;
     }
 
     @Override

@@ -34,10 +34,6 @@ abstract class BinProvider implements PackedProvider {
     return Optional.of(new Codec(request));
   }
 
-  private long bytes(Layout layout) {
-    return layout.tensors().stream().mapToLong(t -> CodecOps.bytes(bits, t.size())).sum();
-  }
-
   private final class Codec extends KernelCodec implements Packing.Source {
     private final Layout layout;
     private final CodecOps kernels;
@@ -49,7 +45,7 @@ abstract class BinProvider implements PackedProvider {
 
     @Override
     public long maxBytes() {
-      return bytes(layout);
+      return layout.tensors().stream().mapToLong(t -> CodecOps.bytes(bits, t.size())).sum();
     }
 
     @Override

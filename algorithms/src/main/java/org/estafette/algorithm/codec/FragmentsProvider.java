@@ -17,6 +17,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.PackedVector;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Require;
 import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +54,7 @@ public final class FragmentsProvider implements PackedProvider {
   @Override
   public PushCodec create(Request request) {
     int bits = request.get(BITS);
-    if (Integer.bitCount(bits) != 1) {
-      throw new IllegalArgumentException("fragment-bits=" + bits + " (expected 1, 2, 4 or 8)");
-    }
+    Require.argument(Integer.bitCount(bits) == 1, "fragment-bits=%s (expected 1, 2, 4 or 8)", bits);
     return new Codec(request.kernels(), request.layout(), request.get(COUNT), bits);
   }
 

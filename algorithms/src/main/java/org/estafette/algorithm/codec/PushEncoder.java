@@ -84,8 +84,7 @@ public final class PushEncoder implements PushPreparation {
    * @throws IllegalArgumentException if an option is invalid, or the codec would make pushes larger
    */
   public static Optional<PushEncoder> of(CodecProvider provider, CodecProvider.Request request) {
-    PushCodec codec = provider.create(request);
-    return of(provider, request, codec, request.feedback());
+    return of(provider, request, provider.create(request), request.feedback());
   }
 
   /**
@@ -410,10 +409,7 @@ public final class PushEncoder implements PushPreparation {
     long bytes = PushCodec.AS_IS;
     try {
       bytes = codec.encode(push, random, bytes(memory, codec.maxBytes()));
-      if (bytes == PushCodec.AS_IS) {
-        return null;
-      }
-      return payload(memory, bytes);
+      return bytes == PushCodec.AS_IS ? null : payload(memory, bytes);
     } finally {
       if (bytes == PushCodec.AS_IS) {
         memory.close();

@@ -63,11 +63,9 @@ public final class TopKProvider implements CodecProvider {
       this.layout = request.layout();
       this.kernels = request.kernels();
       int k = (int) Math.round(request.get(SHARE) * TopK.CHUNK);
-      this.top =
-          new TopK(
-              TopK.CHUNK,
-              Math.max(1, k),
-              request.get(LEVELS).equals("means") ? TopK.Levels.MEANS : TopK.Levels.SIGMA);
+      TopK.Levels levels =
+          request.get(LEVELS).equals("means") ? TopK.Levels.MEANS : TopK.Levels.SIGMA;
+      this.top = new TopK(TopK.CHUNK, Math.max(1, k), levels);
     }
 
     @Override

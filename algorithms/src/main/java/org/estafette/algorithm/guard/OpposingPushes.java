@@ -42,7 +42,6 @@ public final class OpposingPushes {
 
   private final IntPredicate ofCoordinator;
   private final DirectionHistory directions;
-  private final CoordinateSample sample;
   private final double[] push;
   private final double[] others;
   private final Map<Integer, Worker> workers = new HashMap<>();
@@ -118,15 +117,14 @@ public final class OpposingPushes {
   public OpposingPushes(long length, long seed, IntPredicate ofCoordinator) {
     this.ofCoordinator = ofCoordinator;
     directions = new DirectionHistory(length, seed);
-    sample = directions.sample();
-    push = new double[sample.size()];
-    others = new double[sample.size()];
+    push = new double[directions.sample().size()];
+    others = new double[push.length];
   }
 
   /** Tests a finite push, and says why it should be refused; null if it should not. */
   public @Nullable String check(int slot, ReadableVector delta) {
     Worker worker = workers.computeIfAbsent(slot, _ -> new Worker(push.length));
-    double norm = sample.read(delta, push);
+    double norm = directions.sample().read(delta, push);
     if (norm > 0) {
       double repeated = dot(push, worker.previous);
       for (int i = 0; i < push.length; i++) {

@@ -3,7 +3,6 @@ package org.estafette.algorithm.guard;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.estafette.memory.FlatVector;
 import org.estafette.memory.ReadableVector;
 import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
@@ -98,11 +97,6 @@ public final class Outliers {
    * @param ratio its norm divided by that of the others' pushes; NaN if that is not known
    * @return null if nothing has changed
    */
-  public @Nullable Finding accepted(int slot, FlatVector delta, double ratio) {
-    return accepted(slot, (ReadableVector) delta, ratio);
-  }
-
-  /** Like the other {@code accepted}, for a push that need not be decoded. */
   public @Nullable Finding accepted(int slot, ReadableVector delta, double ratio) {
     Worker worker = find(slot);
     if (worker == null) {

@@ -129,10 +129,7 @@ final class Stretches implements Dealing {
   }
 
   private Range another(List<Range> open, long wanted) {
-    Range best = open.getFirst();
-    for (Range range : open) {
-      best = share(range) > share(best) ? range : best;
-    }
+    Range best = Collections.max(open, Comparator.comparingLong(this::share));
     if (share(best) == best.count() || share(best) < wanted) {
       return best;
     }

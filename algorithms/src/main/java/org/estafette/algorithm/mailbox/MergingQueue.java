@@ -57,10 +57,7 @@ public final class MergingQueue implements UpdateQueue {
     int inPeriod = (int) ((counter + waiting.size()) % period);
     int mergeable = Math.min(inPeriod, waiting.size());
     waiting.add(push);
-    if (mergeable == 0) {
-      return ACCEPTED;
-    }
-    return new Admission.Merged(queuedBefore(mergeable).header());
+    return mergeable == 0 ? ACCEPTED : new Admission.Merged(queuedBefore(mergeable).header());
   }
 
   /** The push queued {@code back} places before the last one. */

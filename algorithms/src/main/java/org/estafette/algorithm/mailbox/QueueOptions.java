@@ -1,8 +1,10 @@
 package org.estafette.algorithm.mailbox;
 
+import java.util.List;
 import java.util.Map;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.Range;
 import org.estafette.notice.Require;
 
@@ -39,12 +41,8 @@ public record QueueOptions(int capacity, int period, Map<String, String> values)
 
   private static <T> T get(Map<String, String> values, Option<T> option) {
     String given = values.get(option.name());
-    T value = given == null ? option.defaultValue() : option.read(given);
-    if (value == null) {
-      throw new IllegalArgumentException(
-          option.name() + "=" + given + " (expected " + option.expected() + ")");
-    }
-    return value;
+    Map<String, String> own = given == null ? Map.of() : Map.of(option.name(), given);
+    return OptionValues.of(List.of(option), own).get(option);
   }
 
   /**

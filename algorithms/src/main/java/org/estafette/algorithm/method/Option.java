@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -77,52 +78,36 @@ public final class Option<T> {
   /** A number. */
   public static Option<Double> number(
       String name, double defaultValue, Range range, String meaning) {
-    String in = range.of(last(name));
-    return new Option<>(
-        name,
-        defaultValue,
-        literal(defaultValue),
-        expected("a number", in),
-        in,
-        meaning,
-        given -> {
-          Double x = asNumber(given);
-          return x != null && range.contains(x) ? x : null;
-        });
+    return ranged(name, defaultValue, "a number", range, meaning, Option::asNumber);
   }
 
   /** An integer. */
   public static Option<Integer> integer(
       String name, int defaultValue, Range range, String meaning) {
-    String in = range.of(last(name));
-    return new Option<>(
-        name,
-        defaultValue,
-        literal(defaultValue),
-        expected("a whole number", in),
-        in,
-        meaning,
-        given -> asInteger(given, range),
-        range,
-        false,
-        null);
+    return ranged(name, defaultValue, "a whole number", range, meaning, Option::asInteger);
   }
 
   /** An integer of 64 bits. */
   public static Option<Long> longInteger(
       String name, long defaultValue, Range range, String meaning) {
+    return ranged(name, defaultValue, "a whole number", range, meaning, Option::asLong);
+  }
+
+  private static <N extends Number> Option<N> ranged(
+      String name,
+      N value,
+      String what,
+      Range range,
+      String meaning,
+      Function<Object, @Nullable N> parse) {
     String in = range.of(last(name));
-    return new Option<>(
-        name,
-        defaultValue,
-        literal(defaultValue),
-        expected("a whole number", in),
-        in,
-        meaning,
+    Function<Object, @Nullable N> read =
         given -> {
-          Long n = asLong(given);
-          return n != null && range.contains((double) n) ? n : null;
-        });
+          N x = parse.apply(given);
+          return x != null && range.contains(x.doubleValue()) ? x : null;
+        };
+    return new Option<>(
+        name, value, literal(value), expected(what, in), in, meaning, read, range, false, null);
   }
 
   /**
@@ -194,14 +179,8 @@ public final class Option<T> {
     for (E constant : defaultValue.getDeclaringClass().getEnumConstants()) {
       words.put(word(constant), constant);
     }
-    return new Option<>(
-        name,
-        defaultValue,
-        literal(word(defaultValue)),
-        "one of " + String.join(", ", words.keySet()),
-        "",
-        meaning,
-        given -> words.get(String.valueOf(given).toLowerCase(Locale.ROOT)));
+    return choice(name, word(defaultValue), List.copyOf(words.keySet()), meaning)
+        .map(word -> Objects.requireNonNull(words.get(word)));
   }
 
   private static String word(Enum<?> constant) {
@@ -276,13 +255,7 @@ public final class Option<T> {
         literal(word),
         expected + ", or " + word,
         rangeWith(word),
-        given -> {
-          if (isWord(given, word)) {
-            return Optional.empty();
-          }
-          T value = reader.apply(given);
-          return value == null ? null : Optional.of(value);
-        });
+        given -> isWord(given, word) ? Optional.empty() : readAs(given, Optional::of));
   }
 
   /**
@@ -308,21 +281,18 @@ public final class Option<T> {
 
   /** The same option with another default. */
   public Option<T> withDefault(T other) {
-    return new Option<>(
-        name, other, literal(other), expected, range, meaning, reader, bounds, true, scope);
+    return copy(name, other, literal(other), true, scope);
   }
 
   /** The same option, whose values are converted. */
   public <U> Option<U> map(Function<T, U> convert) {
     return derived(
-        convert.apply(defaultValue),
-        literal,
-        expected,
-        range,
-        given -> {
-          T value = reader.apply(given);
-          return value == null ? null : convert.apply(value);
-        });
+        convert.apply(defaultValue), literal, expected, range, given -> readAs(given, convert));
+  }
+
+  private <U> @Nullable U readAs(Object given, Function<T, U> convert) {
+    T value = reader.apply(given);
+    return value == null ? null : convert.apply(value);
   }
 
   /**
@@ -352,32 +322,19 @@ public final class Option<T> {
 
   /** A method's option by its whole key, such as {@code outer.rate} for {@code rate}. */
   public Option<T> under(String section) {
-    return new Option<>(
-        section + "." + name,
-        defaultValue,
-        literal,
-        expected,
-        range,
-        meaning,
-        reader,
-        bounds,
-        false,
-        scope);
+    return copy(section + "." + name, defaultValue, literal, false, scope);
   }
 
   /** The same option with a scope of its own. */
   public Option<T> in(Scope other) {
+    return copy(name, defaultValue, literal, overridesDefault, other);
+  }
+
+  /** An option that reads the same values as this one. */
+  private Option<T> copy(
+      String key, T value, String written, boolean overrides, @Nullable Scope of) {
     return new Option<>(
-        name,
-        defaultValue,
-        literal,
-        expected,
-        range,
-        meaning,
-        reader,
-        bounds,
-        overridesDefault,
-        other);
+        key, value, written, expected, range, meaning, reader, bounds, overrides, of);
   }
 
   /**
@@ -468,9 +425,9 @@ public final class Option<T> {
     }
   }
 
-  private static @Nullable Integer asInteger(Object given, Range range) {
+  private static @Nullable Integer asInteger(Object given) {
     Double x = asNumber(given);
-    return x != null && x == Math.rint(x) && Math.abs(x) <= Integer.MAX_VALUE && range.contains(x)
+    return x != null && x == Math.rint(x) && Math.abs(x) <= Integer.MAX_VALUE
         ? Integer.valueOf(x.intValue())
         : null;
   }

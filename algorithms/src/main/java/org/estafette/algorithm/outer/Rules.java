@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.apiguardian.api.API;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.kernel.LinearStep;
+import org.estafette.notice.Require;
 
 /**
  * The built-in outer rules besides {@link DelayedNesterov}. ε is the outer learning rate, β the
@@ -19,16 +20,10 @@ public final class Rules {
   private Rules() {}
 
   static void check(double rate, double decay, int period) {
-    if (!(rate > 0) || !Double.isFinite(rate)) {
-      throw new IllegalArgumentException("outer rate=" + rate + " (expected > 0)");
-    }
-    if (!(decay >= 0 && decay < 1)) {
-      throw new IllegalArgumentException(
-          "outer momentum=" + decay + " (expected 0 <= momentum < 1)");
-    }
-    if (period < 1) {
-      throw new IllegalArgumentException("outer period=" + period + " (expected >= 1)");
-    }
+    Require.argument(rate > 0 && Double.isFinite(rate), "outer rate=%s (expected > 0)", rate);
+    Require.argument(
+        decay >= 0 && decay < 1, "outer momentum=%s (expected 0 <= momentum < 1)", decay);
+    Require.argument(period >= 1, "outer period=%s (expected >= 1)", period);
   }
 
   /** x ← x − ε·g. With ε = 1 on the mean of a round, this is FedAvg. */

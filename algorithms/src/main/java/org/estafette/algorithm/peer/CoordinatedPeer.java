@@ -188,17 +188,7 @@ public final class CoordinatedPeer implements Peer {
           }
           byte[] sketch = sketcher.of(e.delta().vector()).clone();
           double share = lastOrder.share();
-          trained.add(
-              Optional.of(
-                  new RoundReceipt(
-                      assignedInTraining,
-                      sequence,
-                      sequence,
-                      Map.of(),
-                      sketch,
-                      fault,
-                      share,
-                      false)));
+          trained.add(Optional.of(receipt(assignedInTraining, sketch, fault, share)));
           lastAssignedDone = assignedInTraining;
           seconds = e.seconds();
           batchSeconds = seconds / (share * e.result().steps());
@@ -219,6 +209,10 @@ public final class CoordinatedPeer implements Peer {
     if (leaving && !saidIdle && idle()) {
       sayLeaving();
     }
+  }
+
+  private RoundReceipt receipt(long number, byte[] sketch, @Nullable Refusal fault, double share) {
+    return new RoundReceipt(number, sequence, sequence, Map.of(), sketch, fault, share, false);
   }
 
   private void beganRound(Effects effects) {
@@ -523,8 +517,7 @@ public final class CoordinatedPeer implements Peer {
       if (decision instanceof Decision.Mixed round) {
         Optional<RoundReceipt> done =
             trained.isEmpty()
-                ? Optional.of(
-                    new RoundReceipt(0, sequence, sequence, Map.of(), new byte[0], null, 1, false))
+                ? Optional.of(receipt(0, new byte[0], null, 1))
                 : trained.removeFirst();
         if (done.isEmpty()) {
           return;

@@ -78,10 +78,7 @@ final class FixedGraphView extends CachingGraphView<FixedGraphView.LiveGraph> {
       }
     }
     Graph rest = Graph.of(slots.length, edges);
-    int known = 0;
-    while (known < slots.length && slots[known] < graph.size()) {
-      known++;
-    }
+    int known = (int) Arrays.stream(slots).filter(slot -> slot < graph.size()).count();
     rest = joined(rest, known);
     for (int i = Math.max(known, 1); i < slots.length; i++) {
       int host = 0;

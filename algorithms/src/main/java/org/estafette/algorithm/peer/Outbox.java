@@ -37,9 +37,8 @@ final class Outbox {
   void parameters(PeerId to) {
     Lease copy = context.effects().lease();
     copy.vector().copyFrom(method.trainingPoint(context.x));
-    context
-        .effects()
-        .send(to, new NeighbourModel(context.header(context.round), ExchangeTag.PARAMETERS, copy));
+    Header h = context.header(context.round);
+    context.effects().send(to, new NeighbourModel(h, ExchangeTag.PARAMETERS, copy));
   }
 
   /** Sends the parameters to every worker that may be waiting for this one. */

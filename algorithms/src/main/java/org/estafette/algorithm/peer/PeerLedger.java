@@ -243,14 +243,9 @@ public final class PeerLedger {
       rounds++;
       allGo = false;
       tokens += counted;
+      ModelHolders.Holder author = holders.add(worker);
       Counted entry =
-          new Counted(
-              holders.add(worker),
-              round.round(),
-              receipt.sequence(),
-              assigned.shard(),
-              done,
-              counted);
+          new Counted(author, round.round(), receipt.sequence(), assigned.shard(), done, counted);
       holders.counted(entry);
       workers.entered(new LedgerEntry.Counted(entry.entry()));
       enterIfFinished();
@@ -317,9 +312,8 @@ public final class PeerLedger {
               : handOver == HandOver.THROUGH_MEAN ? holders.readyToGo() : List.of());
     }
     if (!paused && !holders.allReadyToGo()) {
-      return !current
-          && !secured; // A mean is taken now, since the workers may be stopped before their rounds
-      // end.
+      // A mean is taken now, since the workers may be stopped before their rounds end.
+      return !current && !secured;
     }
     if (current) {
       releaseToMean(holders.leaving());

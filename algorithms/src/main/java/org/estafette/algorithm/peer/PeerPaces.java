@@ -149,12 +149,8 @@ public final class PeerPaces {
     for (int i = 0; i < weights.length; i++) {
       Work work = round.get(i).work();
       KnownPeer worker = known.get(i);
-      RoundPace pace =
-          new RoundPace(
-              work.steps(),
-              factor * weights[i],
-              runWideSchedule ? batches / work.steps() : 1,
-              work.share());
+      double stride = runWideSchedule ? batches / work.steps() : 1;
+      RoundPace pace = new RoundPace(work.steps(), factor * weights[i], stride, work.share());
       if (!pace.equals(worker.pace)) {
         worker.pace = pace;
         announce.accept(worker.id, pace);

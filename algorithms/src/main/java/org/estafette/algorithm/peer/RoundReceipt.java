@@ -36,15 +36,9 @@ public record RoundReceipt(
 
   /** The receipt at the end of the round, when the worker has sent so many messages. */
   RoundReceipt exchanged(long messages, Map<Integer, Long> used, boolean gaveUp) {
+    long before = Math.min(sequence, messages);
     return new RoundReceipt(
-        assigned,
-        Math.min(sequence, messages),
-        messages,
-        Map.copyOf(used),
-        sketch,
-        fault,
-        share,
-        gaveUp);
+        assigned, before, messages, Map.copyOf(used), sketch, fault, share, gaveUp);
   }
 
   /** The receipt of a round whose work is only in the messages that follow the round's end. */

@@ -1,10 +1,9 @@
 package org.estafette.algorithm.peer;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import org.estafette.algorithm.PeerId;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.TreeRepair;
@@ -24,28 +23,15 @@ final class TreeGraphView extends CachingGraphView<List<RelayTree>> {
 
   @Override
   public Neighbourhood around(PeerId self, SortedSet<PeerId> live, long round, int exchange) {
-    List<RelayTree> trees = graph(live);
-    List<List<PeerId>> partners = new ArrayList<>();
-    SortedSet<PeerId> all = new TreeSet<>();
-    for (RelayTree tree : trees) {
-      List<PeerId> here = new ArrayList<>();
-      for (int slot : tree.neighbours(self.slot())) {
-        here.add(PeerId.worker(slot));
-      }
-      partners.add(here);
-      all.addAll(here);
-    }
-    List<PeerId> neighbours = List.copyOf(all);
-    List<Double> ones = Collections.nCopies(neighbours.size(), 1.0);
+    List<List<PeerId>> partners =
+        graph(live).stream()
+            .map(tree ->
+                Arrays.stream(tree.neighbours(self.slot())).mapToObj(PeerId::worker).toList())
+            .toList();
+    List<PeerId> all = partners.stream().flatMap(List::stream).distinct().sorted().toList();
+    List<Double> ones = Collections.nCopies(all.size(), 1.0);
     return new Neighbourhood(
-        self,
-        live.size(),
-        neighbours,
-        neighbours,
-        1,
-        ones,
-        ones,
-        trees.size() == 1 ? List.of() : partners);
+        self, live.size(), all, all, 1, ones, ones, partners.size() == 1 ? List.of() : partners);
   }
 
   @Override

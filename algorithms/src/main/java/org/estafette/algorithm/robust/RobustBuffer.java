@@ -22,8 +22,6 @@ public final class RobustBuffer implements OuterOptimizer {
   private long counter;
 
   /**
-   * Creates an empty buffer.
-   *
    * @param delegate takes each aggregate as one push
    * @param period N, pushes per aggregate
    */

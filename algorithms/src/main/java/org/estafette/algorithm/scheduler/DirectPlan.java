@@ -65,11 +65,8 @@ public final class DirectPlan {
      * bandwidth.
      */
     public static Times of(double bits, double last, double ofSum, double ofServer, int members) {
-      return new Times(
-          new Transfer(bits, Math.min(last, ofSum + Math.max(LATE_SLICE * ofSum, ofServer))),
-          ofSum,
-          ofServer,
-          members);
+      double seconds = Math.min(last, ofSum + Math.max(LATE_SLICE * ofSum, ofServer));
+      return new Times(new Transfer(bits, seconds), ofSum, ofServer, members);
     }
   }
 
@@ -179,10 +176,9 @@ public final class DirectPlan {
     reliability.exchanges++;
     reliability.failures =
         failures == 0 ? FORGIVEN * reliability.failures : reliability.failures + failures;
-    reliability.pauses =
-        reliability.exchanges > FIRST_PAUSE << Math.min(reliability.pauses, FIRST_PAUSE)
-            ? 0
-            : reliability.pauses;
+    if (reliability.exchanges > FIRST_PAUSE << Math.min(reliability.pauses, FIRST_PAUSE)) {
+      reliability.pauses = 0;
+    }
     if (reliability.failures >= EXCHANGES_IN_A_ROW) {
       Transfer latest = latest();
       double exchange = latest == null ? COLD_SECONDS : Math.max(LEAST_LATE, latest.seconds());

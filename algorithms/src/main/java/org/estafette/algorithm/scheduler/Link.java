@@ -41,11 +41,8 @@ public final class Link {
       if (to > from.bits()) {
         return new Changes(true, 0, pause, from.seconds());
       }
-      return new Changes(
-          false,
-          0,
-          rose && since < BRIEF_RISE ? BRIEF_RISE * Math.max(BRIEF_RISE, pause) : 0,
-          promise);
+      long next = rose && since < BRIEF_RISE ? BRIEF_RISE * Math.max(BRIEF_RISE, pause) : 0;
+      return new Changes(false, 0, next, promise);
     }
 
     boolean mayRise(Transfer now) {
@@ -208,19 +205,14 @@ public final class Link {
   void planShortRounds(RoundPlan run, double longestStall) {
     double step = run.fastestStep();
     boolean overlapped = plan != null && plan.overlaps();
+    List<Level> levels = adapts ? Levels.SHORT : List.of(Level.PLAIN);
     LinkPlan chosen =
-        choose(
-            adapts ? Levels.SHORT : List.of(Level.PLAIN),
-            step,
-            level -> step * (level.bits() == 1 ? ONE_BIT_STEPS : FILL));
+        choose(levels, step, level -> step * (level.bits() == 1 ? ONE_BIT_STEPS : FILL));
     if (chosen != null) {
       double stall = longestStall * step / (overlapped ? MARGIN : 1);
       // The time of an overlapped exchange leaves the copies out.
-      plan =
-          new LinkPlan(
-              chosen.level(),
-              chosen.seconds(),
-              chosen.seconds() + (overlapped ? copies : 0) > stall);
+      boolean overlaps = chosen.seconds() + (overlapped ? copies : 0) > stall;
+      plan = new LinkPlan(chosen.level(), chosen.seconds(), overlaps);
     } else if (takesTurns()) {
       plan = null;
     }
@@ -245,11 +237,8 @@ public final class Link {
       planShortRounds(run, SLACK);
       return;
     }
-    plan =
-        choose(
-            Levels.ofLongRounds(run, cycle, copies, round),
-            Math.min(SLACK * step, LEAST_LATE),
-            _ -> FILL * round);
+    List<Level> levels = Levels.ofLongRounds(run, cycle, copies, round);
+    plan = choose(levels, Math.min(SLACK * step, LEAST_LATE), _ -> FILL * round);
   }
 
   /**

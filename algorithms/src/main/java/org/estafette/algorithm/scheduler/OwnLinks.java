@@ -63,11 +63,8 @@ record OwnLinks(double longestStall, boolean mayTakeTurns) implements Links {
     double together = step * crowd.stream().mapToDouble(TimedWorker::speed).sum();
     // A cycle has T / (100·S) steps, but from 4 to 8, for a run of T steps and a total speed of S.
     // USUAL_CYCLES and SHORTEST_CYCLE have the evidence.
-    double cycle =
-        Math.clamp(
-            run.runSteps() / (USUAL_CYCLES * Math.max(1, together)),
-            SHORTEST_CYCLE,
-            2 * SHORTEST_CYCLE);
+    double fitting = run.runSteps() / (USUAL_CYCLES * Math.max(1, together));
+    double cycle = Math.clamp(fitting, SHORTEST_CYCLE, 2 * SHORTEST_CYCLE);
     for (TimedWorker worker : workers) {
       Link link = worker.link();
       if (takesTurns && link.mayOverlap()) {

@@ -81,16 +81,8 @@ public record Pace(
       return this;
     }
     double seconds = seconds(new Work(1, (double) fewer / parts));
-    return new Pace(
-        seconds,
-        fixedShare * step / seconds,
-        fewer,
-        exchange,
-        punctual,
-        mayWait,
-        leastStep,
-        hidden,
-        direct);
+    double fixed = fixedShare * step / seconds;
+    return new Pace(seconds, fixed, fewer, exchange, punctual, mayWait, leastStep, hidden, direct);
   }
 
   public Pace withExchange(double stall, double overlapped) {
@@ -108,20 +100,14 @@ public record Pace(
   }
 
   public Pace withStep(double other) {
-    return new Pace(
-        other,
-        fixedShare,
-        parts,
-        exchange,
-        punctual,
-        mayWait,
-        Double.POSITIVE_INFINITY,
-        hidden,
-        direct);
+    return withStep(other, Double.POSITIVE_INFINITY);
   }
 
   Pace withStepOfAtLeast(double seconds) {
-    return new Pace(
-        Double.NaN, fixedShare, parts, exchange, punctual, mayWait, seconds, hidden, direct);
+    return withStep(Double.NaN, seconds);
+  }
+
+  private Pace withStep(double other, double least) {
+    return new Pace(other, fixedShare, parts, exchange, punctual, mayWait, least, hidden, direct);
   }
 }

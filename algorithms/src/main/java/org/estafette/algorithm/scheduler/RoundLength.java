@@ -123,16 +123,11 @@ final class RoundLength {
   }
 
   private Set<Integer> stepsToTry(List<Pace> paces, Pace fastest, double runSteps) {
-    int fewest = Math.max(stepsForLink(fastest, fastest), stepsToHide(fastest, fastest, runSteps));
+    int ofLink = Math.max(stepsForLink(fastest, fastest), stepsToHide(fastest, fastest, runSteps));
     // A direct exchange begins when a round ends, so at least one of its members must fit in.
-    fewest =
-        Math.max(
-            fewest,
-            paces.stream()
-                .filter(Pace::direct)
-                .mapToInt(pace -> stepsToFit(pace, fastest))
-                .min()
-                .orElse(0));
+    int ofDirect =
+        paces.stream().filter(Pace::direct).mapToInt(p -> stepsToFit(p, fastest)).min().orElse(0);
+    int fewest = Math.max(ofLink, ofDirect);
     Set<Integer> steps = new TreeSet<>(List.of(fewest));
     for (long more = fewest + 1L; more <= Math.min(MOST_STEPS, runSteps / FEWEST_ROUNDS); more++) {
       steps.add((int) more);

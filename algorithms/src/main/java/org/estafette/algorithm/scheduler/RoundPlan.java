@@ -54,17 +54,9 @@ public record RoundPlan(
     }
     double runSteps = batches / (speeds * fastest);
     double late = Math.clamp(runSteps / FEWEST_ROUNDS, FRESH_STEPS, MOST_STEPS);
+    double exchange = longestExchange(paces, fastest, runSteps);
     return new RoundPlan(
-        Timing.FREE,
-        0,
-        0,
-        fastest,
-        late * fastest,
-        runSteps,
-        paces.size(),
-        1,
-        longestExchange(paces, fastest, runSteps),
-        1);
+        Timing.FREE, 0, 0, fastest, late * fastest, runSteps, paces.size(), 1, exchange, 1);
   }
 
   /**

@@ -121,16 +121,10 @@ public final class StepTimes {
   public Pace pace(int mostParts, boolean mayWait, long rounds, double leastStep) {
     double whole = leastStep > 0 && !(step > leastStep) ? leastStep : step;
     int parts = Double.isNaN(whole) || provesSlow(whole, rounds) ? mostParts : 1;
+    boolean punctual = error < PUNCTUAL;
+    boolean waits = mayWait && provesSlow(whole * timeShare(1.0 / parts), rounds);
     return new Pace(
-        whole,
-        fixedShare,
-        parts,
-        0,
-        error < PUNCTUAL,
-        mayWait && provesSlow(whole * timeShare(1.0 / parts), rounds),
-        Double.POSITIVE_INFINITY,
-        0,
-        false);
+        whole, fixedShare, parts, 0, punctual, waits, Double.POSITIVE_INFINITY, 0, false);
   }
 
   /** Whether a step of so many seconds, after so many rounds, is proof that its worker is slow. */

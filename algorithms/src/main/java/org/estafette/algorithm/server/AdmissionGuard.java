@@ -1,5 +1,6 @@
 package org.estafette.algorithm.server;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.guard.GuardPlan;
@@ -88,8 +90,7 @@ final class AdmissionGuard {
       SharedModel model,
       KnownWorkers workers,
       StepBudget budget,
-      HonestPushes honest,
-      double leastEncodedRate) {
+      HonestPushes honest) {
     boolean sharedData = budget instanceof SharedSteps;
     this.workers = workers;
     this.run = server.run();
@@ -99,7 +100,7 @@ final class AdmissionGuard {
     this.honest = honest;
     this.bindsRounds = sharedData || model.needsRound();
     this.normalized = server.stepScale() == StepScale.NORMALIZED;
-    this.leastEncodedRate = leastEncodedRate;
+    this.leastEncodedRate = Policies.leastEncodedRate(server);
     this.history =
         normalized
             ? new NormHistory(
@@ -135,20 +136,25 @@ final class AdmissionGuard {
   }
 
   Outcome.@Nullable Refused checkOrigin(Header h) {
-    KnownWorker worker = workers.find(h.sender());
     if (h.run() != run) {
-      return new Outcome.Refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
+      return refusal(Refusal.WRONG_RUN, "run=%s (expected %s)", h.run(), run);
     }
-    if (worker != null && h.incarnation() < worker.receipts.incarnation()) {
-      return new Outcome.Refused(
-          Refusal.OLD_INCARNATION,
-          "incarnation="
-              + h.incarnation()
-              + " (expected >= "
-              + worker.receipts.incarnation()
-              + ")");
-    }
-    return null;
+    KnownWorker worker = workers.find(h.sender());
+    int newest = worker == null ? h.incarnation() : worker.receipts.incarnation();
+    return h.incarnation() < newest
+        ? refusal(
+            Refusal.OLD_INCARNATION, "incarnation=%s (expected >= %s)", h.incarnation(), newest)
+        : null;
+  }
+
+  @FormatMethod
+  private static Outcome.Refused refusal(Refusal reason, String format, Object... values) {
+    return new Outcome.Refused(reason, Texts.format(format, values));
+  }
+
+  @FormatMethod
+  private static Outcome.Refused wrongShape(String format, Object... values) {
+    return refusal(Refusal.WRONG_SHAPE, format, values);
   }
 
   Checked push(PseudoGradient push, long generation, long version) {
@@ -158,7 +164,8 @@ final class AdmissionGuard {
     }
     KnownWorker worker = Objects.requireNonNull(workers.find(push.header().sender()));
     Checked values = checkValues(push, worker);
-    return values.refusal() == null ? checkStanding(values, worker) : values;
+    String quarantine = values.refusal() == null ? checkStanding(values, worker) : null;
+    return quarantine == null ? values : values.refused(Refusal.QUARANTINED, quarantine);
   }
 
   private Outcome.@Nullable Refused checkForm(PseudoGradient push, long generation, long version) {
@@ -168,19 +175,16 @@ final class AdmissionGuard {
       return origin;
     }
     if (h.generation() != generation) {
-      return new Outcome.Refused(
-          Refusal.OLD_EPOCH, "epoch=" + h.generation() + " (expected " + generation + ")");
+      return refusal(Refusal.OLD_EPOCH, "epoch=%s (expected %s)", h.generation(), generation);
     }
     KnownWorker worker = workers.find(h.sender());
     if (worker == null || worker.receipts.incarnation() != h.incarnation()) {
-      return new Outcome.Refused(
-          Refusal.UNKNOWN_WORKER,
-          h.sender() + " incarnation=" + h.incarnation() + " has not pulled");
+      return refusal(
+          Refusal.UNKNOWN_WORKER, "%s incarnation=%s has not pulled", h.sender(), h.incarnation());
     }
     if (!worker.receipts.isNew(h)) {
-      return new Outcome.Refused(
-          Refusal.DUPLICATE,
-          "sequence=" + h.sequence() + " (expected > " + worker.receipts.lastSequence() + ")");
+      long last = worker.receipts.lastSequence();
+      return refusal(Refusal.DUPLICATE, "sequence=%s (expected > %s)", h.sequence(), last);
     }
     if (!worker.live()) {
       return new Outcome.Refused(
@@ -188,110 +192,80 @@ final class AdmissionGuard {
           h.sender() + " has left: the steps of round " + h.round() + " went back to the budget");
     }
     if (h.version() > version || h.version() < 0) {
-      return new Outcome.Refused(
-          Refusal.UNKNOWN_VERSION,
-          "base version=" + h.version() + " (expected 0 … " + version + ")");
+      return refusal(
+          Refusal.UNKNOWN_VERSION, "base version=%s (expected 0 … %s)", h.version(), version);
     }
     boolean outlined = push.outline() != null;
     if (outlined && model.outlined() == null) {
-      return new Outcome.Refused(
-          Refusal.WRONG_SHAPE,
-          "an outline (expected values, since the run has no direct exchange)");
+      return wrongShape("an outline (expected values, since the run has no direct exchange)");
     }
     ReadableVector delta = push.delta().values();
-    if (!outlined
-        && (delta.length() != model.shape().length()
-            || delta.precision() != model.shape().precision())) {
-      return new Outcome.Refused(
-          Refusal.WRONG_SHAPE,
-          delta.precision()
-              + "["
-              + delta.length()
-              + "] (expected "
-              + model.shape().precision()
-              + "["
-              + model.shape().length()
-              + "])");
+    ReadableVector shape = model.shape();
+    if (!outlined && (delta.length() != shape.length() || delta.precision() != shape.precision())) {
+      return wrongShape(
+          "%s[%s] (expected %s[%s])",
+          delta.precision(), delta.length(), shape.precision(), shape.length());
     }
-    Coverage coverage = push.report().coverage();
+    RoundReport report = push.report();
+    Coverage coverage = report.coverage();
     if (!coverage.isAll() && (coverage.end() == 0 || coverage.end() > delta.length())) {
-      return new Outcome.Refused(
-          Refusal.WRONG_SHAPE,
-          "the coverage ends at " + coverage.end() + " (expected 1 … " + delta.length() + ")");
+      return wrongShape(
+          "the coverage ends at %s (expected 1 … %s)", coverage.end(), delta.length());
     }
     if (!coverage.isAll() && !model.takesParts()) {
-      return new Outcome.Refused(
-          Refusal.WRONG_SHAPE, "the push covers " + coverage + " (expected all in this run)");
+      return wrongShape("the push covers %s (expected all in this run)", coverage);
     }
-    if (!(push.report().steps() >= 1) || !(push.report().seconds() >= 0)) {
-      return new Outcome.Refused(
-          Refusal.WRONG_SHAPE,
-          Texts.format(
-              "report steps=%s, seconds=%s (expected steps >= 1, seconds >= 0)",
-              push.report().steps(), push.report().seconds()));
+    if (!(report.steps() >= 1) || !(report.seconds() >= 0)) {
+      return wrongShape(
+          "report steps=%s, seconds=%s (expected steps >= 1, seconds >= 0)",
+          report.steps(), report.seconds());
     }
-    if (worker.training() && push.report().steps() > worker.assignedSteps()) {
-      return new Outcome.Refused(
-          Refusal.WRONG_SHAPE,
-          Texts.format(
-              "report steps=%s (expected at most the %s that were assigned)",
-              push.report().steps(), worker.assignedSteps()));
+    if (worker.training() && report.steps() > worker.assignedSteps()) {
+      return wrongShape(
+          "report steps=%s (expected at most the %s that were assigned)",
+          report.steps(), worker.assignedSteps());
     }
     // The count may weigh the push, so a worker must not be able to inflate it.
     long perToken = honest.termsPerToken();
-    if (Math.ceilDiv(push.report().counted(), perToken) > push.report().tokens()) {
-      return new Outcome.Refused(
-          Refusal.WRONG_SHAPE,
-          "counted="
-              + push.report().counted()
-              + " (expected 0 … tokens="
-              + push.report().tokens()
-              + (perToken == 1 ? "" : " times " + perToken)
-              + ")");
+    if (Math.ceilDiv(report.counted(), perToken) > report.tokens()) {
+      return wrongShape(
+          "counted=%s (expected 0 … tokens=%s%s)",
+          report.counted(), report.tokens(), perToken == 1 ? "" : " times " + perToken);
     }
     // Where batches can be divided, a resumed run derives its position from the tokens.
-    long mostTokens = (long) push.report().steps() * batch.samples() * batch.sampleTokens();
-    if (batch.samples() > 1
-        && mostTokens > 0
-        && push.report().tokens() > MOST_OVERSIZE * mostTokens) {
-      return new Outcome.Refused(
-          Refusal.WRONG_SHAPE,
-          "tokens=" + push.report().tokens() + " (expected about " + mostTokens + ")");
+    long mostTokens = (long) report.steps() * batch.samples() * batch.sampleTokens();
+    if (batch.samples() > 1 && mostTokens > 0 && report.tokens() > MOST_OVERSIZE * mostTokens) {
+      return wrongShape("tokens=%s (expected about %s)", report.tokens(), mostTokens);
     }
     Voided voided = worker.activity().voided();
     if (voided == Voided.OVERTAKEN) {
-      return new Outcome.Refused(
-          Refusal.ROUND_OVER,
-          "round " + h.round() + " was late, and the run has gone on without it");
+      return refusal(
+          Refusal.ROUND_OVER, "round %s was late, and the run has gone on without it", h.round());
     }
     boolean assigned = worker.training() || voided == Voided.ON_PROBATION;
     if (bindsRounds && (!assigned || h.round() != worker.roundNumber())) {
       // Another worker may have the round's steps by now, or its shard is no longer known.
-      return new Outcome.Refused(Refusal.ROUND_OVER, "round " + h.round() + " is not assigned");
+      return refusal(Refusal.ROUND_OVER, "round %s is not assigned", h.round());
     }
     return null;
   }
 
-  private Checked checkStanding(Checked good, KnownWorker worker) {
+  /** Why a good push is refused because of a quarantine; null if it is not. */
+  private @Nullable String checkStanding(Checked good, KnownWorker worker) {
     if (!worker.standing.quarantined()) {
       return worker.activity().voided() == Voided.ON_PROBATION
-          ? good.refused(
-              Refusal.QUARANTINED,
-              "the round was assigned during quarantine (the next one counts again)")
-          : good;
+          ? "the round was assigned during quarantine (the next one counts again)"
+          : null;
     }
     if (saysNothing(good)) {
-      return good.refused(
-          Refusal.QUARANTINED, "a round without a gradient does not count towards its release");
+      return "a round without a gradient does not count towards its release";
     }
     if (!history.isUsual(good.size())) {
-      return good.refused(Refusal.QUARANTINED, "its pushes are still unusually large");
+      return "its pushes are still unusually large";
     }
-    return good.refused(
-        Refusal.QUARANTINED,
-        Texts.format(
-            "good pushes=%s (released after %s in a row)",
-            worker.standing.good() + 1, plan.probation()));
+    return Texts.format(
+        "good pushes=%s (released after %s in a row)",
+        worker.standing.good() + 1, plan.probation());
   }
 
   /** Checks the values in one pass: if the sum of squares is finite, so is every element. */
@@ -301,11 +275,10 @@ final class AdmissionGuard {
     if (!Double.isFinite(squared)
         && (push.outline() != null || !push.delta().values().isFinite())) {
       return Checked.unmeasured(
-          new Outcome.Refused(
+          refusal(
               Refusal.NOT_FINITE,
-              "the pseudo-gradient of round "
-                  + push.header().round()
-                  + " contains NaN or infinity"));
+              "the pseudo-gradient of round %s contains NaN or infinity",
+              push.header().round()));
     }
     int slot = worker.id().slot();
     PushSize size =
@@ -516,8 +489,7 @@ final class AdmissionGuard {
   }
 
   Outcome.Refused diverged(Header h, Effects effects) {
-    Outcome.Refused why =
-        new Outcome.Refused(Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
+    Outcome.Refused why = refusal(Refusal.DIVERGED, "round %s produced NaN or infinity", h.round());
     effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
     refused(h, why, Checked.unmeasured(why), effects);
     return why;

@@ -92,12 +92,7 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
   void answer(KnownWorker worker, Header h, Outcome outcome, double at, Effects effects) {
     if (outcome instanceof Outcome.Refused why) {
       passOn(worker, at, effects);
-      reply(
-          worker,
-          h.sequence(),
-          worker.receipts.outcomeOfRefusal(h, why, server.generation),
-          at,
-          effects);
+      replyToRefusal(worker, h, why, at, effects);
     } else {
       held.add(worker, h.sequence(), outcome);
     }
@@ -187,12 +182,13 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
       replan(at); // Its link is known now, and longer rounds may make it useful.
     }
     worker.receipts.recordSeen(h);
-    reply(
-        worker,
-        h.sequence(),
-        worker.receipts.outcomeOfRefusal(h, why, server.generation),
-        at,
-        effects);
+    replyToRefusal(worker, h, why, at, effects);
+  }
+
+  private void replyToRefusal(
+      KnownWorker worker, Header h, Outcome.Refused why, double at, Effects effects) {
+    Outcome outcome = worker.receipts.outcomeOfRefusal(h, why, server.generation);
+    reply(worker, h.sequence(), outcome, at, effects);
   }
 
   /** Returns the worker's steps to the budget. Other workers get those of a suspect first. */
@@ -265,8 +261,8 @@ abstract sealed class FreeRunning extends Pacing permits FirstComeFirstServed, F
   void abandonRounds(Effects effects) {
     idle.restoreTimer(false);
     held.discard();
-    server.finish(
-        effects); // The last push may have been applied in a grace window that never closed.
+    // The last push may have been applied in a grace window that never closed.
+    server.finish(effects);
   }
 
   @Override

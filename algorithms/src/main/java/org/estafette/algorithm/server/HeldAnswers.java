@@ -148,11 +148,9 @@ final class HeldAnswers {
   }
 
   List<ServerState.HeldAnswer> state() {
-    List<ServerState.HeldAnswer> saved = new ArrayList<>();
-    for (Answer a : held) {
-      saved.add(new ServerState.HeldAnswer(a.worker().id().slot(), a.sequence(), a.outcome()));
-    }
-    return saved;
+    return held.stream()
+        .map(a -> new ServerState.HeldAnswer(a.worker().id().slot(), a.sequence(), a.outcome()))
+        .toList();
   }
 
   void restore(ServerState saved) {

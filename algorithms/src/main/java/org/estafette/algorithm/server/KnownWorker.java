@@ -316,7 +316,7 @@ final class KnownWorker implements Workers.Worker, ScheduledWorker {
 
   @Override
   public boolean ownData() {
-    return all.hasOwnData(this) || all.haveOwnShards();
+    return all.hasOwnData(this) || all.ownShards;
   }
 
   @Override

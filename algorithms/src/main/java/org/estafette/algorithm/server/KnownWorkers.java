@@ -37,11 +37,9 @@ final class KnownWorkers {
   /** Whether the run can do without a worker that is too slow. */
   final boolean mayWait;
 
-  private final boolean ownShards;
+  /** Whether each worker stays on data that the others do not see. */
+  final boolean ownShards;
 
-  /**
-   * @param ownShards whether each worker stays on data that the others do not see
-   */
   KnownWorkers(Members members, Roster roster, boolean mayWait, boolean ownShards) {
     this.members = members;
     this.roster = roster;
@@ -79,10 +77,6 @@ final class KnownWorkers {
   boolean leadsRunsData(KnownWorker worker) {
     return members.anyTakesExtraSteps()
         && !anyTrusted(w -> !hasOwnData(w) && w.timings.speed() > worker.timings.speed());
-  }
-
-  boolean haveOwnShards() {
-    return ownShards;
   }
 
   boolean divides(KnownWorker worker) {

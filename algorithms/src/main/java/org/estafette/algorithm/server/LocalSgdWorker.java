@@ -74,8 +74,6 @@ public final class LocalSgdWorker implements ServerWorker {
   private double headStart;
 
   /**
-   * Creates a worker.
-   *
    * @param timeout seconds to wait for an answer before asking again; infinite to never repeat a
    *     message
    * @param secondsPerStep expected time for a local step; NaN if unknown
@@ -160,24 +158,17 @@ public final class LocalSgdWorker implements ServerWorker {
       return;
     }
     Header h = model.header();
-    if (h.run() != run || h.generation() < generation || !waiting) {
-      // A late second answer is normal and dropped silently.
-      if (h.run() != run) {
-        effects.decided(
-            new Decision.Refused(
-                h, Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")"));
-      } else if (h.generation() < generation) {
-        effects.decided(
-            new Decision.Refused(
-                h,
-                Refusal.OLD_EPOCH,
-                "epoch=" + h.generation() + " (expected >= " + generation + ")"));
-      }
-      model.discard();
+    if (h.run() != run) {
+      refuse(model, Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")", effects);
       return;
     }
-    if (h.generation() == generation && model.answers() != sequence) {
-      model.discard(); // It answers an earlier message; the answer to the latest is still due.
+    if (h.generation() < generation) {
+      String detail = "epoch=" + h.generation() + " (expected >= " + generation + ")";
+      refuse(model, Refusal.OLD_EPOCH, detail, effects);
+      return;
+    }
+    if (!waiting || (h.generation() == generation && model.answers() != sequence)) {
+      model.discard(); // A second answer, or one to an earlier message, is normal.
       return;
     }
     Assignment begun = h.generation() == generation ? overlappedRound : null;
@@ -209,6 +200,11 @@ public final class LocalSgdWorker implements ServerWorker {
     } else if (Double.isFinite(timeout)) {
       effects.setTimer(TIMEOUT, timeout); // That later answer may get lost, too.
     }
+  }
+
+  private static void refuse(GlobalModel model, Refusal why, String detail, Effects effects) {
+    effects.decided(new Decision.Refused(model.header(), why, detail));
+    model.discard();
   }
 
   private static void train(Assignment assignment, Effects effects) {

@@ -18,6 +18,7 @@ import org.estafette.algorithm.outer.PhasedOuter;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.server.Activity.Voided;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,11 +65,9 @@ final class Lockstep extends Pacing {
     this.terms = terms;
     this.aggregation = terms.aggregation();
     this.phased = phased;
-    if (server.plan.overlaps() && (phased != null || aggregation.aggregatesEmptyRounds())) {
-      throw new IllegalArgumentException(
-          "overlapped rounds (expected none: this method chooses a round only when all have"
-              + " pushed)");
-    }
+    Require.argument(
+        !server.plan.overlaps() || (phased == null && !aggregation.aggregatesEmptyRounds()),
+        "overlapped rounds (expected none: this method chooses a round only when all have pushed)");
   }
 
   void splitEvenly() {

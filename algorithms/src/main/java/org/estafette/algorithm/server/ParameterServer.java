@@ -39,7 +39,6 @@ import org.estafette.algorithm.server.Activity.Voided;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.notice.Require;
-import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,15 +94,15 @@ public final class ParameterServer implements Server {
         Policies.asynchronous(plan, outer),
         Averaging.UNIFORM,
         scheduled -> new WholeModel(plan, scheduled, parameters, outer, new Mean()));
-    if (outer instanceof PhasedOuter) {
-      throw new IllegalArgumentException(
-          "multi-exchange rounds on an asynchronous server (expected a synchronous one)");
-    }
+    Require.argument(
+        !(outer instanceof PhasedOuter),
+        "multi-exchange rounds on an asynchronous server (expected a synchronous one)");
   }
 
   /** An asynchronous server for any shared model, which it owns from now on. */
   public ParameterServer(ServerPlan plan, SharedModel model) {
-    this(plan, Mailbox.ON_ARRIVAL, Policies.asynchronous(plan), Averaging.UNIFORM, _ -> model);
+    this(
+        plan, Mailbox.ON_ARRIVAL, Policies.asynchronous(plan, null), Averaging.UNIFORM, _ -> model);
     Require.argument(
         plan.compensation() == 0,
         "delay compensation (expected none: it needs one vector of all parameters)");
@@ -123,12 +122,9 @@ public final class ParameterServer implements Server {
 
   /** A synchronous server for any shared model, which averages the pushes itself. */
   public static ParameterServer synchronous(ServerPlan plan, SharedModel model, RoundTerms terms) {
+    Policies policies = Policies.synchronous(plan, terms, null);
     return new ParameterServer(
-        plan,
-        new SynchronousRound(),
-        Policies.synchronous(plan, terms, null),
-        terms.averaging(),
-        _ -> model);
+        plan, new SynchronousRound(), policies, terms.averaging(), _ -> model);
   }
 
   private ParameterServer(
@@ -148,14 +144,8 @@ public final class ParameterServer implements Server {
     this.mailbox = new ServerMailbox(mailbox, this);
     this.pacing = policies.pacing().apply(this);
     this.scheduler = new RoundScheduler(plan, pacing, scheduled, this.model, common);
-    this.guard =
-        new AdmissionGuard(
-            plan,
-            this.model,
-            workers,
-            budget,
-            policies.honestPushes(plan, this.model.parameters().length()),
-            Policies.leastEncodedRate(plan));
+    HonestPushes honest = policies.honestPushes(plan, this.model.parameters().length());
+    this.guard = new AdmissionGuard(plan, this.model, workers, budget, honest);
     this.roundWeights = new RoundWeights(plan, scheduled, averaging, guard::trust);
   }
 
@@ -459,12 +449,12 @@ public final class ParameterServer implements Server {
 
   @Override
   public void budget(long localSteps) {
-    if (localSteps <= coordinator.position()) {
-      throw new IllegalArgumentException(
-          Texts.format(
-              "budget=%s local steps (expected more than the %s done)",
-              localSteps, coordinator.position()));
-    }
+    long done = coordinator.position();
+    Require.argument(
+        localSteps > done,
+        "budget=%s local steps (expected more than the %s done)",
+        localSteps,
+        done);
     coordinator.resize(localSteps);
     // Workers that join from now on have a schedule of another length.
     scheduler.forgetRates();

@@ -15,7 +15,11 @@ import org.estafette.algorithm.scheduler.OptimizerLimits;
 import org.estafette.algorithm.scheduler.Scheduler;
 import org.estafette.algorithm.scheduler.Timing;
 import org.estafette.algorithm.scheduler.Weighting;
-import org.estafette.algorithm.scheduler.fixed.FormulaWeights;
+import org.estafette.algorithm.scheduler.fixed.ByRewardSteps;
+import org.estafette.algorithm.scheduler.fixed.ByShareOfSteps;
+import org.estafette.algorithm.scheduler.fixed.BySpeed;
+import org.estafette.algorithm.scheduler.fixed.BySteps;
+import org.estafette.algorithm.scheduler.fixed.FixedWeight;
 import org.estafette.algorithm.scheduler.fixed.WholeStepRoster;
 import org.estafette.algorithm.scheduler.fixed.WholeStepRoster.Estimate;
 import org.estafette.algorithm.scheduler.fixed.WholeStepRoster.Waiting;
@@ -42,10 +46,9 @@ record Policies(
    */
   private static final double LONGEST_EXCHANGE_WITH_REWARDS = 8;
 
-  static Policies asynchronous(ServerPlan plan) {
-    return asynchronous(plan, null);
-  }
-
+  /**
+   * @param outer null for a shared model that has its own outer optimizers
+   */
   static Policies asynchronous(ServerPlan plan, @Nullable OuterOptimizer outer) {
     boolean sharesData = sharesSteps(plan) || plan.favoursTheFast();
     boolean waits = sharesData && !plan.localSteps().usesAll();
@@ -56,10 +59,6 @@ record Policies(
         plan.byAgreement()
             ? planned(plan, outer, deadline ? Timing.DEADLINE : Timing.FREE)
             : wholeSteps(plan, waits ? rule : Waiting.NOBODY, asynchronousFormula(plan, waits));
-    RunCoordinator coordinator = coordinatorOf(plan);
-    KnownWorkers workers =
-        new KnownWorkers(coordinator.members(), scheduler.roster(), waits, plan.ownShards());
-    StepBudget budget = budgetOf(plan, coordinator, workers);
     double longestExchange =
         hasRewards(plan) && !plan.byAgreement()
             ? LONGEST_EXCHANGE_WITH_REWARDS
@@ -68,12 +67,9 @@ record Policies(
         waits || (sharesData && !plan.ownShards())
             ? server -> new FinishTogether(server, longestExchange)
             : FirstComeFirstServed::new;
-    return new Policies(workers, budget, pacing, scheduler.weighting());
+    return of(plan, scheduler, waits, pacing);
   }
 
-  /**
-   * @param outer null for a shared model that has its own outer optimizers
-   */
   static Policies synchronous(ServerPlan plan, RoundTerms terms, @Nullable OuterOptimizer outer) {
     PhasedOuter phased = outer instanceof PhasedOuter several ? several : null;
     Scheduler scheduler =
@@ -81,12 +77,21 @@ record Policies(
             ? planned(plan, outer, Timing.SYNCHRONOUS)
             : wholeSteps(plan, Waiting.NOBODY, formula(plan));
     boolean waits = plan.byAgreement() && !plan.localSteps().usesAll();
-    RunCoordinator coordinator = coordinatorOf(plan);
+    return of(plan, scheduler, waits, server -> new Lockstep(server, terms, phased));
+  }
+
+  private static Policies of(
+      ServerPlan plan,
+      Scheduler scheduler,
+      boolean waits,
+      Function<ParameterServer, Pacing> pacing) {
+    SampleLedger shared =
+        sharesSteps(plan) ? new SampleLedger(plan.shards(), 1, plan.batch().samples()) : null;
+    RunCoordinator coordinator = new RunCoordinator(plan.batch(), plan.budget(), shared);
     KnownWorkers workers =
         new KnownWorkers(coordinator.members(), scheduler.roster(), waits, plan.ownShards());
-    StepBudget budget = budgetOf(plan, coordinator, workers);
     return new Policies(
-        workers, budget, server -> new Lockstep(server, terms, phased), scheduler.weighting());
+        workers, budgetOf(plan, coordinator, workers), pacing, scheduler.weighting());
   }
 
   HonestPushes honestPushes(ServerPlan plan, long length) {
@@ -108,12 +113,6 @@ record Policies(
     return plan.shards().equals(LoopLedger.CHOICE)
         || plan.shards() instanceof ShardChoice.Shared
         || plan.shards() instanceof ShardChoice.InStretches;
-  }
-
-  private static RunCoordinator coordinatorOf(ServerPlan plan) {
-    SampleLedger shared =
-        sharesSteps(plan) ? new SampleLedger(plan.shards(), 1, plan.batch().samples()) : null;
-    return new RunCoordinator(plan.batch(), plan.budget(), shared);
   }
 
   private static StepBudget budgetOf(
@@ -138,13 +137,10 @@ record Policies(
     // Steps at a scaled-up rate that may also be stale overshoot unless they are averaged.
     boolean averages = plan.rate() instanceof ScaledRate && timing != Timing.SYNCHRONOUS;
     // An outer rule's rate and momentum are tuned for the mean, and overshoot with more.
-    averages |= outer != null && !RuleTraits.of(outer).plain();
+    boolean plain = outer != null && RuleTraits.of(outer).plain();
+    averages |= outer != null && !plain;
     // Long rounds worsen training with rewards, and fine-tunes, which have a scaled rate.
-    boolean longRounds =
-        outer != null
-            && RuleTraits.of(outer).plain()
-            && !(plan.rate() instanceof ScaledRate)
-            && !hasRewards(plan);
+    boolean longRounds = plain && !(plan.rate() instanceof ScaledRate) && !hasRewards(plan);
     OptimizerLimits optimizer =
         new OptimizerLimits(peakRate, averages ? 1 : MOST_WEIGHT, longRounds);
     return Scheduler.ofServer(
@@ -158,19 +154,19 @@ record Policies(
 
   private static Weighting asynchronousFormula(ServerPlan plan, boolean waits) {
     if (Double.isNaN(plan.weight()) && plan.rate() instanceof ScaledRate rate) {
-      return FormulaWeights.byShareOfSteps(plan.localSteps(), rate, waits);
+      return new ByShareOfSteps(plan.localSteps(), rate, waits);
     }
     return plan.weight() == ServerPlan.BY_STEPS && hasRewards(plan)
-        ? FormulaWeights.byRewardSteps(plan.localSteps())
+        ? new ByRewardSteps(plan.localSteps())
         : formula(plan);
   }
 
   private static Weighting formula(ServerPlan plan) {
     if (Double.isNaN(plan.weight())) {
-      return FormulaWeights.bySpeed(plan.localSteps());
+      return new BySpeed(plan.localSteps());
     }
     return plan.weight() == ServerPlan.BY_STEPS
-        ? FormulaWeights.bySteps(plan.localSteps())
-        : FormulaWeights.fixed(plan.localSteps(), plan.weight());
+        ? new BySteps(plan.localSteps())
+        : new FixedWeight(plan.localSteps(), plan.weight());
   }
 }

@@ -19,6 +19,7 @@ import org.estafette.algorithm.scheduler.Round;
 import org.estafette.algorithm.scheduler.Work;
 import org.estafette.algorithm.train.StepScale;
 import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -235,13 +236,10 @@ final class RoundScheduler {
     int shard =
         model.chooseShard(worker, scheduled, shardProgress, new SplittableRandom(key).nextDouble());
     if (shard < 0 || shard >= shardProgress.length) {
+      String choice = plan.shards().getClass().getName();
       throw new IllegalStateException(
-          plan.shards().getClass().getName()
-              + " chose shard "
-              + shard
-              + " (expected 0 … "
-              + (shardProgress.length - 1)
-              + ")");
+          Texts.format(
+              "%s chose shard %s (expected 0 … %s)", choice, shard, shardProgress.length - 1));
     }
     return shard;
   }
@@ -261,14 +259,8 @@ final class RoundScheduler {
       case RUN -> {
         double ofAll = scheduled.weighting().batchesOfAll(worker, scheduled);
         double stride = Math.max(1, ofAll * work.share());
-        yield new TrainOrder(
-            work.steps(),
-            shard,
-            start,
-            budget.coordinator.position() + before * ofAll,
-            stride,
-            0,
-            work.share());
+        double position = budget.coordinator.position() + before * ofAll;
+        yield new TrainOrder(work.steps(), shard, start, position, stride, 0, work.share());
       }
     };
   }

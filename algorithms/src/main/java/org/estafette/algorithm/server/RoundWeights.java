@@ -54,11 +54,10 @@ public final class RoundWeights {
     if (n == 0 || !clip.active()) {
       return factors;
     }
-    double[] norms = new double[n];
-    for (int j = 0; j < n; j++) {
-      norms[j] =
-          AdmissionGuard.wholeNorm(pushes.get(j), pushes.get(j).delta().values().squaredNorm());
-    }
+    double[] norms =
+        pushes.stream()
+            .mapToDouble(p -> AdmissionGuard.wholeNorm(p, p.delta().values().squaredNorm()))
+            .toArray();
     // Pushes without a gradient would make the median 0, and so clip all others to nothing.
     double[] sorted =
         IntStream.range(0, n)

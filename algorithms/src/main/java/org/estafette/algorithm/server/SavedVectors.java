@@ -7,7 +7,6 @@ import java.util.Set;
 import org.estafette.algorithm.server.parameters.ParameterSnapshots;
 import org.estafette.memory.FlatVector;
 import org.estafette.notice.Require;
-import org.estafette.notice.Texts;
 
 /** Checks that a saved state fits the server that is to continue from it. */
 final class SavedVectors {
@@ -25,13 +24,12 @@ final class SavedVectors {
         ParameterSnapshots.isKept(name)
             || FragmentMomentum.owns(name)
             || MailboxVectors.owns(name));
-    if (!names.equals(present.keySet())) {
-      throw new IllegalArgumentException(
-          Texts.format(
-              "saved state contains %s (expected %s): resume with the outer optimizer that the run"
-                  + " began with",
-              names, present.keySet()));
-    }
+    Require.argument(
+        names.equals(present.keySet()),
+        "saved state contains %s (expected %s): resume with the outer optimizer that the run began"
+            + " with",
+        names,
+        present.keySet());
     present.forEach((name, here) -> {
       long length = Objects.requireNonNull(saved.vectors().get(name)).length();
       Require.argument(

@@ -88,18 +88,9 @@ record SavedWorkers(KnownWorkers workers) {
     double share =
         held == null || held.samples() == 0 ? 1 : (double) held.samples() / held.steps() / batch;
     int shard = r.round() > 0 || r.busySteps() > 0 ? r.busyShard() : Round.NO_SHARD;
+    int steps = r.busySteps();
     return new Round(
-        r.busySteps(),
-        share,
-        shard,
-        start,
-        1,
-        Double.NaN,
-        done,
-        r.assignedAt(),
-        false,
-        false,
-        null);
+        steps, share, shard, start, 1, Double.NaN, done, r.assignedAt(), false, false, null);
   }
 
   /** What a simulation needs beyond the {@link #records} to go on bit for bit. */

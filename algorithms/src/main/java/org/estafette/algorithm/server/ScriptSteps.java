@@ -3,10 +3,13 @@ package org.estafette.algorithm.server;
 import static org.estafette.algorithm.scheduler.Constants.MOST_COST_ALONE;
 import static org.estafette.algorithm.scheduler.Constants.RARER_ALONE;
 
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.coordinator.RunCoordinator;
+import org.estafette.algorithm.ledger.Loop;
+import org.estafette.algorithm.ledger.LoopLedger;
 
 /** The shared steps of users' scripts, whose number becomes known only loop by loop. */
-final class ScriptSteps extends SharedSteps {
+final class ScriptSteps extends SharedSteps implements LoopLedger {
   ScriptSteps(ServerPlan plan, RunCoordinator coordinator, KnownWorkers workers) {
     super(plan, coordinator, workers);
   }
@@ -31,5 +34,25 @@ final class ScriptSteps extends SharedSteps {
   @Override
   boolean racesRounds() {
     return false;
+  }
+
+  @Override
+  public void open(Loop loop) {
+    coordinator.open(loop);
+  }
+
+  @Override
+  public void parts(PeerId worker, int parts) {
+    workers.members.parts(worker, parts);
+  }
+
+  @Override
+  public double done() {
+    return (double) coordinator.samplesDone() / batch;
+  }
+
+  @Override
+  public long stepsOf(PeerId worker) {
+    return shardProgress()[worker.slot() % shardProgress().length];
   }
 }

@@ -22,7 +22,8 @@ class KnownWorkerTest {
   private static final Round ROUND = new Round(4, 1, 0, 0, 1, 0.1, 0, 0, false, false, null);
   private static final TrainOrder NEXT = new TrainOrder(2, 0, 4, 4, 1);
 
-  private final KnownWorkers workers = Policies.asynchronous(TwoWorkers.plan(1000, true)).workers();
+  private final KnownWorkers workers =
+      Policies.asynchronous(TwoWorkers.plan(1000, true), null).workers();
 
   private KnownWorker training(int slot) {
     KnownWorker worker = workers.add(PeerId.worker(slot));

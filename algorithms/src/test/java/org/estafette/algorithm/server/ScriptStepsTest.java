@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class ScriptStepsTest {
   private static final double QUICK = 0.0078125;
 
-  private final Policies policies = Policies.asynchronous(TwoWorkers.plan(1000, true));
+  private final Policies policies = Policies.asynchronous(TwoWorkers.plan(1000, true), null);
   private final KnownWorkers workers = policies.workers();
   private final ScriptSteps steps =
       new ScriptSteps(TwoWorkers.plan(1000, false), policies.budget().coordinator, workers);

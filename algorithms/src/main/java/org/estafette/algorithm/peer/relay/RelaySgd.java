@@ -51,8 +51,6 @@ public final class RelaySgd implements PeerMailbox {
   private double spread = Double.NaN;
 
   /**
-   * For vectors of that length and precision.
-   *
    * @param keep a in [0, 1): how much of its own parameters a worker keeps out of the average; 0
    *     for plain RelaySGD
    */
@@ -159,9 +157,9 @@ public final class RelaySgd implements PeerMailbox {
       trees.add(new RelaySums());
     }
     for (int part = 0; part < trees.size(); part++) {
-      trees
-          .get(part)
-          .rewire(around.partners().isEmpty() ? around.from() : around.partners().get(part));
+      List<PeerId> edges =
+          around.partners().isEmpty() ? around.from() : around.partners().get(part);
+      trees.get(part).rewire(edges);
     }
   }
 

@@ -60,9 +60,7 @@ final class RelaySums implements AutoCloseable {
   void rewire(List<PeerId> now) {
     close();
     neighbours = List.copyOf(now);
-    List<List<Entry>> empty = new ArrayList<>();
-    now.forEach(n -> empty.add(new ArrayList<>(1)));
-    edges = empty;
+    edges = now.stream().<List<Entry>>map(_ -> new ArrayList<>(1)).toList();
     if (now.size() <= DIRECT) {
       suffixSums.clear();
       prefixSum = null;
@@ -172,10 +170,7 @@ final class RelaySums implements AutoCloseable {
     if (at == 0) {
       begin(own);
     }
-    if (!sumsValid || at != next) {
-      return direct(own, at, into);
-    }
-    return fromRunningSums(at, into);
+    return sumsValid && at == next ? fromRunningSums(at, into) : direct(own, at, into);
   }
 
   private double direct(FlatVector own, int excluded, FlatVector into) {

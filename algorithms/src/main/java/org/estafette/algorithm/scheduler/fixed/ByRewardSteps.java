@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * much as a fast one's, and S steps that do not see each other go only √S times as far as one.
  * Weights that fall with √S keep that distance the same for any number of workers.
  */
-final class ByRewardSteps extends BySpeed {
+public final class ByRewardSteps extends BySpeed {
   /**
    * The {@linkplain #age age} beyond which a push is refused. A worker that is always so slow is
    * told to wait, so only a pause or a first round leads to such a push.
@@ -26,7 +26,7 @@ final class ByRewardSteps extends BySpeed {
   /** Beyond this age, the weight falls in proportion. */
   private static final double FULL_WEIGHT_AGE = MOST_AGE / 2;
 
-  ByRewardSteps(LocalSteps schedule) {
+  public ByRewardSteps(LocalSteps schedule) {
     super(schedule);
   }
 

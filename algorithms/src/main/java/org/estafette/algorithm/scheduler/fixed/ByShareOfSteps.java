@@ -17,14 +17,14 @@ import org.estafette.algorithm.train.ScaledRate;
  * that comes more than {@link #TOLERATED_DELAY} times as late as planned gets that many times its
  * real share, so the weight falls without a jump.
  */
-final class ByShareOfSteps extends BySpeed {
+public final class ByShareOfSteps extends BySpeed {
   /** The factor by which a round may be late without counting as stale: pushes come in bursts. */
   private static final double TOLERATED_DELAY = 4;
 
   private final ScaledRate rate;
   private final boolean slowOnesWait;
 
-  ByShareOfSteps(LocalSteps schedule, ScaledRate rate, boolean slowOnesWait) {
+  public ByShareOfSteps(LocalSteps schedule, ScaledRate rate, boolean slowOnesWait) {
     super(schedule);
     this.slowOnesWait = slowOnesWait;
     this.rate = rate;

@@ -12,8 +12,8 @@ import org.estafette.algorithm.scheduler.ScheduledWorkers;
  * Every push weighs the fastest worker's share of the total speed. Each local step then counts
  * equally, and a round moves the model as far as the fastest worker alone would.
  */
-class BySpeed extends FormulaWeights {
-  BySpeed(LocalSteps schedule) {
+public class BySpeed extends FormulaWeights {
+  public BySpeed(LocalSteps schedule) {
     super(schedule);
   }
 

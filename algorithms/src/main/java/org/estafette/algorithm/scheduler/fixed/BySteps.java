@@ -16,8 +16,8 @@ import org.estafette.algorithm.scheduler.ScheduledWorkers;
  * batch larger. Their sum moves it as far as one worker would in K times the time, but overshoots
  * if the workers take many steps without seeing each other's.
  */
-final class BySteps extends FormulaWeights {
-  BySteps(LocalSteps schedule) {
+public final class BySteps extends FormulaWeights {
+  public BySteps(LocalSteps schedule) {
     super(schedule);
   }
 

@@ -8,10 +8,10 @@ import org.estafette.algorithm.scheduler.ScheduledWorker;
 import org.estafette.algorithm.scheduler.ScheduledWorkers;
 
 /** Every asynchronous push has the same weight, and a synchronous round takes the mean. */
-final class FixedWeight extends FormulaWeights {
+public final class FixedWeight extends FormulaWeights {
   private final double weight;
 
-  FixedWeight(LocalSteps schedule, double weight) {
+  public FixedWeight(LocalSteps schedule, double weight) {
     super(schedule);
     this.weight = weight;
   }

@@ -7,40 +7,13 @@ import java.util.function.ToDoubleFunction;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.scheduler.Contribution;
 import org.estafette.algorithm.scheduler.Weighting;
-import org.estafette.algorithm.train.ScaledRate;
 
 /** Weights that follow from steps and speeds alone, whatever the pushes hold. */
-public abstract class FormulaWeights implements Weighting {
+abstract class FormulaWeights implements Weighting {
   final LocalSteps schedule;
 
   FormulaWeights(LocalSteps schedule) {
     this.schedule = schedule;
-  }
-
-  /** For {@code outer.weight} as a number. */
-  public static Weighting fixed(LocalSteps schedule, double weight) {
-    return new FixedWeight(schedule, weight);
-  }
-
-  /** For {@code outer.weight = by-speed}. */
-  public static Weighting bySpeed(LocalSteps schedule) {
-    return new BySpeed(schedule);
-  }
-
-  /** For {@code by-speed} in an asynchronous run whose rate grows with the number of workers. */
-  public static Weighting byShareOfSteps(
-      LocalSteps schedule, ScaledRate rate, boolean slowOnesWait) {
-    return new ByShareOfSteps(schedule, rate, slowOnesWait);
-  }
-
-  /** For {@code outer.weight = by-steps}. */
-  public static Weighting bySteps(LocalSteps schedule) {
-    return new BySteps(schedule);
-  }
-
-  /** For {@code by-steps} in an asynchronous run with rewards. */
-  public static Weighting byRewardSteps(LocalSteps schedule) {
-    return new ByRewardSteps(schedule);
   }
 
   static IntSummaryStatistics steps(List<Contribution> round) {

@@ -70,8 +70,7 @@ public final class WholeStepRoster extends Roster {
   /** The scheduler of a run without a server. */
   public static Scheduler ofPeers(LocalSteps schedule) {
     return new Scheduler(
-        new WholeStepRoster(schedule, Waiting.NOBODY, Estimate.LATEST),
-        FormulaWeights.bySpeed(schedule));
+        new WholeStepRoster(schedule, Waiting.NOBODY, Estimate.LATEST), new BySpeed(schedule));
   }
 
   @Override

@@ -209,11 +209,7 @@ final class DirectGroup {
   }
 
   private void sendOrders(PeerId to, Known worker, Header from, Effects effects) {
-    effects.send(
-        to,
-        wire.share(
-            from,
-            new Orders(
-                members.contains(to) ? partition : Partition.NONE, List.copyOf(worker.receipts))));
+    Partition own = members.contains(to) ? partition : Partition.NONE;
+    effects.send(to, wire.share(from, new Orders(own, List.copyOf(worker.receipts))));
   }
 }

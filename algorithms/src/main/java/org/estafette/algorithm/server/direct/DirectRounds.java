@@ -2,6 +2,7 @@ package org.estafette.algorithm.server.direct;
 
 import static org.estafette.algorithm.scheduler.Constants.DIRECT_BELOW_BITS;
 
+import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -80,7 +81,11 @@ public final class DirectRounds {
   private record Cut(Format format, @Nullable Partition partition) {}
 
   /** A push that the server has accepted, and that no exchange has carried yet. */
-  private record Accepted(Term term, RuleOnSums.Step step, Cut cut, double norm, long before) {}
+  private record Accepted(Term term, RuleOnSums.Step step, Cut cut, double norm, long before) {
+    PeerId sender() {
+      return term.source().sender();
+    }
+  }
 
   private final long length;
   private final AutoFormats formats;
@@ -186,16 +191,10 @@ public final class DirectRounds {
 
   private void accept(OutlinedPushes.Applied push) {
     Header from = push.header();
-    Term term =
-        new Term(
-            new Source(from.sender(), from.incarnation(), from.sequence()), push.step().factor());
-    accepted.add(
-        new Accepted(
-            term,
-            push.step(),
-            cutOf(push.outline()),
-            Math.sqrt(push.outline().squaredNorm()),
-            exchanges));
+    Source source = new Source(from.sender(), from.incarnation(), from.sequence());
+    Term term = new Term(source, push.step().factor());
+    double norm = Math.sqrt(push.outline().squaredNorm());
+    accepted.add(new Accepted(term, push.step(), cutOf(push.outline()), norm, exchanges));
     group.weighed(from.sender(), term.factor());
   }
 
@@ -284,8 +283,7 @@ public final class DirectRounds {
   public boolean isStalledFor(PeerId member) {
     return !isRunning()
         && accepted.stream()
-                .filter(push ->
-                    push.before() == exchanges && push.term().source().sender().equals(member))
+                .filter(push -> push.before() == exchanges && push.sender().equals(member))
                 .count()
             > 1;
   }
@@ -321,18 +319,14 @@ public final class DirectRounds {
             .map(worker -> Objects.requireNonNull(cuts.get(worker)))
             .map(cut -> isUsable(cut.partition()) ? cut : new Cut(cut.format(), group.partition()))
             .toList();
-    begin(
-        Collections.max(latest, Comparator.comparingInt(cut -> Collections.frequency(latest, cut))),
-        waiting,
-        parameters,
-        known,
-        now,
-        effects);
+    Cut usual =
+        Collections.max(latest, Comparator.comparingInt(cut -> Collections.frequency(latest, cut)));
+    begin(usual, waiting, parameters, known, now, effects);
   }
 
   /** The senders of accepted pushes that no exchange has carried yet, the earliest first. */
   public List<PeerId> leftOver() {
-    return accepted.stream().map(push -> push.term().source().sender()).distinct().toList();
+    return accepted.stream().map(Accepted::sender).distinct().toList();
   }
 
   /** Begins an exchange in the format and partition of the earliest push that is left over. */
@@ -360,9 +354,7 @@ public final class DirectRounds {
             group.receivers(exchanges),
             now,
             wire);
-    giveBack(push ->
-        push.before() + MOST_WAIT <= exchanges
-            && !heldBack.isLastPush(push.term().source().sender()));
+    giveBack(push -> push.before() + MOST_WAIT <= exchanges && !heldBack.isLastPush(push.sender()));
     double norm =
         exchange.contribute(parameters, known)
             + carried.stream()
@@ -386,13 +378,7 @@ public final class DirectRounds {
   private void call(Exchange exchange, int slice, double now, Effects effects) {
     PeerId to = exchange.partition.owners().get(slice);
     Call call = exchange.call(slice, plan.patience(exchange.format.bits(), slack));
-    DirectShare own =
-        wire.share(
-            self,
-            new Slice(exchange.number),
-            exchange.own(slice),
-            exchange.format,
-            exchange.slices());
+    DirectShare own = share(exchange, new Slice(exchange.number), exchange.own(slice));
     if (to.isServer()) {
       owner.called(call, now, effects);
       received(own, now, effects);
@@ -402,6 +388,10 @@ public final class DirectRounds {
     } else {
       own.discard();
     }
+  }
+
+  private DirectShare share(Exchange exchange, DirectMessage message, MemorySegment slice) {
+    return wire.share(self, message, slice, exchange.format, exchange.slices());
   }
 
   /** Handles an event if it concerns only the direct exchange, and returns whether it did. */
@@ -426,11 +416,7 @@ public final class DirectRounds {
     if (read != null && read.message() instanceof Sum sum && running != null) {
       running.received(sender, sum, read.tensor(), mostNorm, now);
     } else if (read != null && read.message() instanceof Slice slice) {
-      owner.received(
-          new Source(sender, share.header().incarnation(), slice.of()),
-          share.bytes().retain(),
-          read.tensor(),
-          now);
+      owner.received(share, slice, read.tensor(), now);
     } else if (read != null && read.message() instanceof Want want) {
       recent.forEach(exchange -> sendAgain(exchange, sender, want, now, effects));
       if (!want.places().stream().allMatch(this::isKept)) {
@@ -462,14 +448,8 @@ public final class DirectRounds {
             .distinct()
             .toList();
     for (Place place : places) {
-      effects.send(
-          to,
-          wire.share(
-              self,
-              new Sum(place, new BitSet(), 0, 0),
-              exchange.values().slice(place.slice(), exchange.slices()).segment(),
-              exchange.format,
-              exchange.slices()));
+      MemorySegment sum = exchange.values().slice(place.slice(), exchange.slices()).segment();
+      effects.send(to, share(exchange, new Sum(place, new BitSet(), 0, 0), sum));
     }
     if (2 * places.size() > exchange.slices()) {
       tookPart(to, false, now);
@@ -503,8 +483,7 @@ public final class DirectRounds {
         effects,
         (call, sum, values) -> {
           if (call.place().exchange() == exchange.number) {
-            DirectShare share =
-                wire.share(self, sum, values.segment(), exchange.format, exchange.slices());
+            DirectShare share = share(exchange, sum, values.segment());
             call.receivers().forEach(receiver -> effects.send(receiver, share.retain()));
             received(share, now, effects);
           }
@@ -576,13 +555,11 @@ public final class DirectRounds {
   /** The format for a member that is answered between exchanges; null if it has not pushed yet. */
   public @Nullable PushFormat next(PeerId member) {
     Cut cut = isMember(member) ? cuts.get(member) : null;
-    return cut == null
-        ? null
-        : after(
-            cut.format(),
-            running != null
-                ? running.format
-                : recent.isEmpty() ? cut.format() : recent.getLast().format);
+    if (cut == null) {
+      return null;
+    }
+    Exchange latest = running != null ? running : recent.peekLast();
+    return after(cut.format(), latest == null ? cut.format() : latest.format);
   }
 
   private static PushFormat after(Format pushed, Format usual) {

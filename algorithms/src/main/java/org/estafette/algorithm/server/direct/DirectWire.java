@@ -3,7 +3,6 @@ package org.estafette.algorithm.server.direct;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.BufferUnderflowException;
@@ -14,11 +13,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PrefixLease;
-import org.estafette.algorithm.codec.AutoFormats;
+import org.estafette.algorithm.codec.AutoFormats.Format;
 import org.estafette.algorithm.server.direct.DirectMessage.Call;
 import org.estafette.algorithm.server.direct.DirectMessage.Orders;
 import org.estafette.algorithm.server.direct.DirectMessage.Partition;
@@ -88,13 +88,9 @@ public final class DirectWire {
   }
 
   DirectShare share(
-      Header from,
-      DirectMessage message,
-      MemorySegment slice,
-      AutoFormats.Format format,
-      int slices) {
-    return share(
-        from, message, slice, new Size(format.meanBytes() / slices, format.share() / slices));
+      Header from, DirectMessage message, MemorySegment slice, Format format, int slices) {
+    Size size = new Size(format.meanBytes() / slices, format.share() / slices);
+    return share(from, message, slice, size);
   }
 
   private DirectShare share(Header from, DirectMessage message, MemorySegment tensor, Size size) {
@@ -105,11 +101,7 @@ public final class DirectWire {
 
   private PrefixLease write(DirectMessage message, MemorySegment tensor, Size size) {
     ByteArrayOutputStream written = new ByteArrayOutputStream();
-    try {
-      write(message, new DataOutputStream(written));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Uncheck.run(() -> write(message, new DataOutputStream(written)));
     byte[] fields =
         Arrays.copyOf(written.toByteArray(), Math.ceilDiv(written.size(), PREFIX) * PREFIX);
     long bytes = PREFIX + fields.length + tensor.byteSize();
@@ -136,7 +128,7 @@ public final class DirectWire {
             receipt -> {
               out.writeLong(receipt.sequence());
               out.writeInt(receipt.slices());
-              bytes(out, receipt.lost().toByteArray());
+              bits(out, receipt.lost());
               out.writeDouble(receipt.share());
             });
       }
@@ -160,7 +152,7 @@ public final class DirectWire {
       }
       case Sum m -> {
         place(out, m.place());
-        bytes(out, m.missing().toByteArray());
+        bits(out, m.missing());
         out.writeDouble(m.waited());
         out.writeDouble(m.ofServer());
       }
@@ -180,7 +172,8 @@ public final class DirectWire {
     }
   }
 
-  private static void bytes(DataOutputStream out, byte[] bytes) throws IOException {
+  private static void bits(DataOutputStream out, BitSet bits) throws IOException {
+    byte[] bytes = bits.toByteArray();
     out.writeInt(bytes.length);
     out.write(bytes);
   }
@@ -244,12 +237,8 @@ public final class DirectWire {
   }
 
   private static BitSet bits(ByteBuffer in) {
-    return BitSet.valueOf(bytes(in));
-  }
-
-  private static byte[] bytes(ByteBuffer in) {
     byte[] bytes = new byte[Objects.checkIndex(in.getInt(), in.remaining() + 1)];
     in.get(bytes);
-    return bytes;
+    return BitSet.valueOf(bytes);
   }
 }

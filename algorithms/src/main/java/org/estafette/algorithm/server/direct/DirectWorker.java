@@ -2,6 +2,7 @@ package org.estafette.algorithm.server.direct;
 
 import static org.estafette.algorithm.scheduler.Constants.DIRECT_BELOW_BITS;
 
+import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -32,7 +33,6 @@ import org.estafette.algorithm.server.direct.DirectMessage.Orders;
 import org.estafette.algorithm.server.direct.DirectMessage.Partition;
 import org.estafette.algorithm.server.direct.DirectMessage.Receipt;
 import org.estafette.algorithm.server.direct.DirectMessage.Slice;
-import org.estafette.algorithm.server.direct.DirectMessage.Source;
 import org.estafette.algorithm.server.direct.DirectMessage.Sum;
 import org.estafette.algorithm.server.direct.DirectMessage.Want;
 import org.estafette.memory.Layout;
@@ -124,12 +124,7 @@ public final class DirectWorker extends ForwardingWorker {
     DirectWire.Read read =
         self == null || from.generation() != self.generation() ? null : DirectWire.read(share);
     switch (read == null ? null : read.message()) {
-      case Slice m ->
-          owner.received(
-              new Source(from.sender(), from.incarnation(), m.of()),
-              share.bytes().retain(),
-              Objects.requireNonNull(read).tensor(),
-              now);
+      case Slice m -> owner.received(share, m, Objects.requireNonNull(read).tensor(), now);
       case Sum m ->
           sums.add(m.place(), share.bytes().retain(), Objects.requireNonNull(read).tensor());
       case Call m when from.sender().isServer() -> owner.called(m, now, effects);
@@ -209,12 +204,10 @@ public final class DirectWorker extends ForwardingWorker {
       GlobalModel m = complete.answer();
       Lease difference = sums.join(complete.changes(), effects::lease);
       dropDue(effects);
-      super.on(
-          new Event.Received(
-              new GlobalModel(
-                  m.header(), difference, m.answers(), m.outcome(), m.assignment(), m.base()),
-              now),
-          new Slicing(effects));
+      GlobalModel joined =
+          new GlobalModel(
+              m.header(), difference, m.answers(), m.outcome(), m.assignment(), m.base());
+      super.on(new Event.Received(joined, now), new Slicing(effects));
     }
   }
 
@@ -264,15 +257,14 @@ public final class DirectWorker extends ForwardingWorker {
     boolean repeated = sequence == pushed;
     pushed = sequence;
     Format format = formats.of(push.delta());
+    Sent kept = null;
     if (!repeated) {
       direct =
           format != null
               && !partition.owners().isEmpty()
               && !errors.isLastPush()
               && (direct || format.bits() < DIRECT_BELOW_BITS);
-    }
-    Sent kept = direct && !repeated && format != null ? keep(push, format) : null;
-    if (!repeated) {
+      kept = direct && format != null ? keep(push, format) : null;
       outlined = kept == null ? null : kept.outline();
     }
     // The outline goes first, so that the server can weigh the push while its slices travel.
@@ -284,15 +276,9 @@ public final class DirectWorker extends ForwardingWorker {
     Format cut = formats.numbered(kept.outline().format());
     List<PeerId> owners = partition.owners();
     for (int slice = 0; slice < owners.size(); slice++) {
-      send(
-          owners.get(slice),
-          wire.share(
-              self(),
-              new Slice(sequence),
-              kept.values().slice(slice, owners.size()).segment(),
-              cut,
-              owners.size()),
-          effects);
+      MemorySegment bytes = kept.values().slice(slice, owners.size()).segment();
+      DirectShare share = wire.share(self(), new Slice(sequence), bytes, cut, owners.size());
+      send(owners.get(slice), share, effects);
     }
   }
 
@@ -307,11 +293,8 @@ public final class DirectWorker extends ForwardingWorker {
             values.squaredNorm(),
             sketcher.of(values).clone(),
             Outline.Sample.of(sample));
-    Sent kept =
-        new Sent(
-            outline,
-            Objects.requireNonNull(EncodedVector.payload(push.delta())).memory().retain(),
-            values);
+    Lease memory = Objects.requireNonNull(EncodedVector.payload(push.delta())).memory();
+    Sent kept = new Sent(outline, memory.retain(), values);
     sent.put(push.header().sequence(), kept);
     // A refused push gets no receipt.
     if (sent.size() > DirectRounds.KEPT_RECEIPTS) {

@@ -84,14 +84,9 @@ final class Exchange {
   }
 
   Call call(int slice, double patience) {
+    Place place = new Place(number, slice);
     return new Call(
-        new Place(number, slice),
-        partition.number(),
-        slices(),
-        format.number(),
-        patience,
-        terms,
-        receivers);
+        place, partition.number(), slices(), format.number(), patience, terms, receivers);
   }
 
   MemorySegment own(int slice) {

@@ -67,9 +67,8 @@ final class ReceivedSums {
       for (int slice = 0; slice < change.slices(); slice++) {
         PackedVector part = term.slice(slice, change.slices());
         if (change.sums().get(slice)) {
-          part.segment()
-              .copyFrom(
-                  Objects.requireNonNull(sums.get(new Place(change.exchange(), slice))).bytes());
+          Kept sum = Objects.requireNonNull(sums.get(new Place(change.exchange(), slice)));
+          part.segment().copyFrom(sum.bytes());
         } else {
           part.clear();
         }

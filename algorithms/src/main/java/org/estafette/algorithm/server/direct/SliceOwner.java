@@ -9,11 +9,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.AutoFormats;
 import org.estafette.algorithm.codec.AutoFormats.Format;
 import org.estafette.algorithm.server.direct.DirectMessage.Call;
+import org.estafette.algorithm.server.direct.DirectMessage.Slice;
 import org.estafette.algorithm.server.direct.DirectMessage.Source;
 import org.estafette.algorithm.server.direct.DirectMessage.Sum;
 import org.estafette.algorithm.server.direct.DirectMessage.Term;
@@ -59,10 +61,11 @@ final class SliceOwner {
     this.wire = wire;
   }
 
-  /** Takes over the memory of a slice. */
-  void received(Source source, Lease memory, MemorySegment bytes, double now) {
+  /** Keeps a slice, whose bytes are in the share's memory. */
+  void received(DirectShare share, Slice slice, MemorySegment bytes, double now) {
+    Source source = new Source(share.header().sender(), share.header().incarnation(), slice.of());
     Deque<Kept> ofSender = kept.computeIfAbsent(source.sender(), _ -> new ArrayDeque<>());
-    ofSender.add(new Kept(source, memory, bytes, now));
+    ofSender.add(new Kept(source, share.bytes().retain(), bytes, now));
     if (ofSender.size() > MOST_KEPT) {
       ofSender.remove().memory().close();
     }
@@ -99,16 +102,12 @@ final class SliceOwner {
     BitSet missing = add(due, format, ofServer, sum);
     long bytes = format.bytes(due.place().slice(), due.slices());
     try (Lease memory = wire.lease(bytes)) {
+      MemorySegment into = DirectWire.segment(memory).asSlice(0, bytes);
       PackedVector values =
-          Objects.requireNonNull(
-              format.view(
-                  due.place().slice(), due.slices(), DirectWire.segment(memory).asSlice(0, bytes)));
+          Objects.requireNonNull(format.view(due.place().slice(), due.slices(), into));
       if (values.takeFrom(sum)) {
-        sums.summed(
-            due,
-            new Sum(
-                due.place(), missing, now - calledAt, Math.max(0, ofServer.arrivedAt() - calledAt)),
-            values);
+        double forServer = Math.max(0, ofServer.arrivedAt() - calledAt);
+        sums.summed(due, new Sum(due.place(), missing, now - calledAt, forServer), values);
       } else {
         dropResidual(); // The server gives up on this slice, and the senders take theirs back.
       }

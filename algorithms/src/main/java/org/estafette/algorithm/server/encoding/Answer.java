@@ -40,29 +40,18 @@ record Answer(PeerId to, Receiver receiver, GlobalModel model) {
     return new Answer(to, receiver, with(Update.NO_TENSOR));
   }
 
-  private boolean asksForWhole() {
-    Assignment next = model.assignment();
-    return next != null && next.format() != null && next.format().whole();
-  }
-
   /** This answer with another format for the next push. A demand for a whole push is kept. */
   Answer asking(PushFormat format) {
     Assignment next = model.assignment();
-    return next == null
-        ? this
-        : new Answer(
-            to,
-            receiver,
-            new GlobalModel(
-                model.header(),
-                model.parameters(),
-                model.answers(),
-                model.outcome(),
-                new Assignment(
-                    next.round(),
-                    next.order(),
-                    next.reason(),
-                    next.overlapped(),
-                    format.wholeIf(asksForWhole()))));
+    if (next == null) {
+      return this;
+    }
+    PushFormat asked = format.wholeIf(next.format() != null && next.format().whole());
+    Assignment round =
+        new Assignment(next.round(), next.order(), next.reason(), next.overlapped(), asked);
+    GlobalModel changed =
+        new GlobalModel(
+            model.header(), model.parameters(), model.answers(), model.outcome(), round);
+    return new Answer(to, receiver, changed);
   }
 }

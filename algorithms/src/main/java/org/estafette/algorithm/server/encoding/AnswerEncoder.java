@@ -154,17 +154,14 @@ final class AnswerEncoder {
 
   /** An encoder for the encoding in which most of the model's workers push. */
   private @Nullable PushEncoder usualEncoder(SentModel model) {
-    List<PushEncoder> all =
-        receivers.holdersOf(model).stream()
-            .map(holder -> holder.encoder)
-            .filter(Objects::nonNull)
-            .toList();
     Map<PushEncoder, Integer> alike = new LinkedHashMap<>();
-    for (PushEncoder encoder : all) {
-      alike.merge(
-          alike.keySet().stream().filter(encoder::isLike).findFirst().orElse(encoder),
-          1,
-          Integer::sum);
+    for (Receiver holder : receivers.holdersOf(model)) {
+      PushEncoder encoder = holder.encoder;
+      if (encoder != null) {
+        PushEncoder first =
+            alike.keySet().stream().filter(encoder::isLike).findFirst().orElse(encoder);
+        alike.merge(first, 1, Integer::sum);
+      }
     }
     return alike.entrySet().stream()
         .max(Map.Entry.comparingByValue())

@@ -109,11 +109,6 @@ final class DirectRoute implements Route {
     return rounds.isMember(worker) && new HeldBack(server).inLastRounds();
   }
 
-  /** Lets the plan compare the direct route with that through the server, once in each round. */
-  private void review(double now) {
-    rounds.review(() -> server.exchangeTimes().ofWorkers(), now);
-  }
-
   /** Whether these are the members' parameters, which only exchanges may change. */
   private boolean owns(SentModel known) {
     return rounds.isActive() && known.equals(model);
@@ -252,7 +247,7 @@ final class DirectRoute implements Route {
   @Override
   public List<Answer> due(List<Answer> answers, boolean endsRound, double now, Effects effects) {
     if (endsRound) {
-      review(now);
+      rounds.review(() -> server.exchangeTimes().ofWorkers(), now);
     }
     regroup(now, effects);
     List<Answer> due = new ArrayList<>(answers);
@@ -288,14 +283,12 @@ final class DirectRoute implements Route {
         receivers.setKnown(receiver, known.before(lacking, encoder::lease));
         return null;
       }
-      GlobalModel sent =
-          names == null
-              ? encoder.since(receiver.position, base, answer, known)
-              : answer.naming(names, base);
-      if (names != null) {
-        receivers.setKnown(receiver, known);
-      }
       receiver.misfits = member ? 0 : AnswerEncoder.MOST_MISFITS;
+      if (names == null) {
+        return encoder.since(receiver.position, base, answer, known);
+      }
+      GlobalModel sent = answer.naming(names, base);
+      receivers.setKnown(receiver, known);
       return sent;
     }
     SentModel common = woken || missed > 0 ? null : toJoin(answer, latest);
@@ -333,21 +326,12 @@ final class DirectRoute implements Route {
       if (waiting.isEmpty() || model == null) {
         regroupAndRelease(queued, now, effects, send);
       } else {
-        rounds.begin(
-            waiting,
-            (Float32Vector) server.parameters(),
-            (Float32Vector) model.parameters().vector(),
-            now,
-            effects);
+        rounds.begin(waiting, (Float32Vector) server.parameters(), model.vector(), now, effects);
         awaiting.addAll(queued);
         queued.clear();
       }
     } else if (!rounds.isRunning() && model != null && hasLastPushes()) {
-      rounds.beginForLeftOver(
-          (Float32Vector) server.parameters(),
-          (Float32Vector) model.parameters().vector(),
-          now,
-          effects);
+      rounds.beginForLeftOver((Float32Vector) server.parameters(), model.vector(), now, effects);
     }
   }
 

@@ -59,8 +59,6 @@ public final class EncodingServer extends ForwardingServer {
   private double latest;
 
   /**
-   * Wraps a server.
-   *
    * @param encoders creates the encoder of answers for one worker whose pushes arrive in that
    *     encoding; empty if answers cannot be encoded like this
    */

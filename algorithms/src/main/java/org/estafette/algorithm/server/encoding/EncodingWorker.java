@@ -199,10 +199,9 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
           case Event.RoundTrained e -> encodable(e, effects);
           default -> event;
         };
-    if (passed == null) {
-      return;
+    if (passed != null) {
+      super.on(passed, new EncodingEffects(effects));
     }
-    super.on(passed, new EncodingEffects(effects));
   }
 
   @Override
@@ -324,13 +323,8 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
     encoder.round(
         e.round(), round == null ? null : round.format(), e.seconds(), heldFragment == null);
     encoder.step(e.seconds() / Math.max(1, e.result().steps()), e.overlaps());
-    return new Event.RoundTrained(
-        e.round(),
-        e.result(),
-        e.seconds(),
-        EncodedVector.toPack(e.delta(), effects::lease),
-        e.overlaps(),
-        e.at());
+    Lease delta = EncodedVector.toPack(e.delta(), effects::lease);
+    return new Event.RoundTrained(e.round(), e.result(), e.seconds(), delta, e.overlaps(), e.at());
   }
 
   private final class EncodingEffects extends ForwardingEffects {
@@ -502,27 +496,21 @@ public final class EncodingWorker extends ForwardingWorker implements DirectWork
     incarnation = state.incarnation();
     generation = state.generation();
     encoder.restore(state.codec());
-    state
-        .codec()
-        .forEach((name, saved) -> {
-          String[] parts = name.split("[-@]");
-          if (name.startsWith(UNANSWERED)) {
-            encoder
-                .unanswered()
-                .add(
-                    new SentPush(
-                        Integer.parseInt(parts[3]),
-                        Long.parseLong(parts[2]),
-                        Long.parseLong(parts[1]),
-                        null,
-                        copyOf(saved)));
+    state.codec().forEach(this::restore);
+  }
 
-          } else if (name.startsWith(RECEIVED)) {
-            received.keep(true);
-            received.set(
-                Lease.unpooled(copyOf(saved)), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
-          }
-        });
+  private void restore(String name, FlatVector saved) {
+    String[] parts = name.split("[-@]");
+    if (name.startsWith(UNANSWERED)) {
+      long sequence = Long.parseLong(parts[1]);
+      long ofServer = Long.parseLong(parts[2]);
+      encoder.sent(
+          new SentPush(Integer.parseInt(parts[3]), ofServer, sequence, null, copyOf(saved)));
+    } else if (name.startsWith(RECEIVED)) {
+      received.keep(true);
+      received.set(
+          Lease.unpooled(copyOf(saved)), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
+    }
   }
 
   private static Float32Vector copyOf(FlatVector saved) {

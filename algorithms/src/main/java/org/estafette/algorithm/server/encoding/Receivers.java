@@ -60,10 +60,8 @@ final class Receivers {
   private void trim(SentModel model) {
     OptionalLong needed = holdersOf(model).stream().mapToLong(holder -> holder.position).min();
     if (needed.isPresent()) {
-      model.trim(
-          needed.getAsLong(),
-          isFull(model.parameters().vector())
-              || holdersOf(model).stream().anyMatch(holder -> holder.direct));
+      boolean direct = holdersOf(model).stream().anyMatch(holder -> holder.direct);
+      model.trim(needed.getAsLong(), direct || isFull(model.parameters().vector()));
     } else {
       holders.remove(model);
       model.close();

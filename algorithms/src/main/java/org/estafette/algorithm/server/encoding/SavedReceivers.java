@@ -2,6 +2,7 @@ package org.estafette.algorithm.server.encoding;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Function;
@@ -41,15 +42,12 @@ record SavedReceivers(Receivers receivers, Function<Encoding, Optional<PushEncod
   /** Restores the receivers, and returns the state without them. */
   ServerState takeFrom(ServerState state) {
     SequencedMap<String, FlatVector> others = new LinkedHashMap<>(state.vectors());
-    state
-        .vectors()
-        .forEach((name, vector) -> {
-          if (name.startsWith(KNOWN)) {
-            others.remove(name);
-            restore(name.substring(KNOWN.length()).split("@", -1), vector);
-          }
-        });
-
+    for (Map.Entry<String, FlatVector> saved : state.vectors().entrySet()) {
+      if (saved.getKey().startsWith(KNOWN)) {
+        others.remove(saved.getKey());
+        restore(saved.getKey().substring(KNOWN.length()).split("@", -1), saved.getValue());
+      }
+    }
     for (WorkerRecord worker : state.workers()) {
       Receiver receiver = receivers.byWorker.get(PeerId.worker(worker.slot()));
       if (receiver != null) {

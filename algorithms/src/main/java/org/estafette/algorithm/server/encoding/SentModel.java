@@ -38,6 +38,10 @@ final class SentModel {
     return parameters;
   }
 
+  Float32Vector vector() {
+    return (Float32Vector) parameters.vector();
+  }
+
   @SuppressWarnings("ReferenceEquality")
   boolean is(Lease other) {
     return parameters.vector() == other.vector();
@@ -79,8 +83,7 @@ final class SentModel {
       Float32Vector x, PushEncoder encoder, PeerId to, Header answer, Supplier<Lease> leases) {
     parameters = parameters.toChange(leases);
     EncodedVector.Payload difference =
-        encoder.encodeAnswer(
-            x, (Float32Vector) parameters.vector(), to.slot(), answer.sequence(), leases);
+        encoder.encodeAnswer(x, vector(), to.slot(), answer.sequence(), leases);
     position++;
     if (difference == null) {
       dropBefore(position);
@@ -93,7 +96,7 @@ final class SentModel {
   /** Applies and takes over a difference that a direct exchange has encoded. */
   void add(EncodedVector.Payload difference, PackedVector values, Supplier<Lease> leases) {
     parameters = parameters.toChange(leases);
-    values.addTo((Float32Vector) parameters.vector(), 1);
+    values.addTo(vector(), 1);
     position++;
     record(difference);
   }

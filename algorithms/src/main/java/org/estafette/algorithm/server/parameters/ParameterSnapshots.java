@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
@@ -54,11 +55,7 @@ public final class ParameterSnapshots {
   private Lease copy(FlatVector source, long version, Effects effects) {
     Kept current = newest;
     if (current == null || current.version() != version) {
-      if (current != null) {
-        // Cleared first: the next lease may fail, and this one must not be closed twice.
-        newest = null;
-        current.lease().close();
-      }
+      dropNewest(); // The next lease may fail, and this one must not be closed twice.
       Lease lease = effects.lease();
       lease.vector().copyFrom(source);
       current = new Kept(version, lease);
@@ -89,12 +86,9 @@ public final class ParameterSnapshots {
   /** The copies kept for later pushes, named {@code pulled-SLOT@VERSION}; not copied again. */
   public SequencedMap<String, FlatVector> kept() {
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
-    pulled.entrySet().stream()
-        .sorted(Map.Entry.comparingByKey())
-        .forEach(e ->
-            vectors.put(
-                PREFIX + e.getKey().slot() + "@" + e.getValue().version(),
-                e.getValue().lease().vector()));
+    new TreeMap<>(pulled)
+        .forEach((worker, kept) ->
+            vectors.put(PREFIX + worker.slot() + "@" + kept.version(), kept.lease().vector()));
     return vectors;
   }
 
