@@ -15,6 +15,7 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.estafette.notice.Require;
 import org.estafette.notice.Texts;
 
 /**
@@ -58,9 +59,7 @@ public final class OrqProvider implements CodecProvider {
 
   private static int levels(Request request) {
     int levels = request.get(LEVELS);
-    if (digits(levels) == 0) {
-      throw new IllegalArgumentException("orq-levels=" + levels + " (expected 3, 5 or 9)");
-    }
+    Require.argument(digits(levels) > 0, "orq-levels=%s (expected 3, 5 or 9)", levels);
     return levels;
   }
 
@@ -196,11 +195,8 @@ public final class OrqProvider implements CodecProvider {
           }
           long level = packed % count;
           packed /= count;
-          into.segment()
-              .setAtIndex(
-                  ValueLayout.JAVA_FLOAT,
-                  t.offset() + block + i,
-                  from.get(ValueLayout.JAVA_FLOAT_UNALIGNED, at + 4 * level));
+          float value = from.get(ValueLayout.JAVA_FLOAT_UNALIGNED, at + 4 * level);
+          into.segment().setAtIndex(ValueLayout.JAVA_FLOAT, t.offset() + block + i, value);
         }
         at += blockBytes(n, count);
       }

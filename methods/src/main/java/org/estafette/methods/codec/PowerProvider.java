@@ -202,11 +202,8 @@ public final class PowerProvider implements CodecProvider {
 
     private void round(long columns, int length, long to) {
       for (int k = 0; k < rank; k++) {
-        GRID.encode(
-            0,
-            columns + (long) Float.BYTES * k * length,
-            length,
-            to + k * GRID.packedBytes(length));
+        long column = columns + (long) Float.BYTES * k * length;
+        GRID.encode(0, column, length, to + k * GRID.packedBytes(length));
       }
     }
 

@@ -28,8 +28,6 @@ public final class Krum implements Aggregation {
   private double[] distances = {};
 
   /**
-   * Creates the rule.
-   *
    * @param byzantine f, the number of faulty pushes to tolerate
    * @param keep m, pushes whose mean is taken; 1 for Krum, 0 for n − f − 2
    * @throws IllegalArgumentException if either is negative

@@ -52,75 +52,60 @@ public record Lars(int parts, double momentum, double weightDecay) implements Po
   }
 
   @Override
-  public Step on(Vectors vectors) {
-    return new Steps(vectors);
-  }
-
-  private final class Steps implements Step {
-    private final Vectors v;
-    private final LayerNorms layers;
-    private final FlatVector m;
-
-    /** Norms of the parameters. */
-    private final double[] lengths;
-
-    /** Norms of the gradient, or their mean over the parts. */
-    private final double[] norms;
-
-    Steps(Vectors vectors) {
-      this.v = vectors;
-      this.layers = new LayerNorms(v.layout());
-      this.m = v.moments().getFirst();
-      this.lengths = new double[layers.count()];
-      this.norms = new double[layers.count()];
-    }
-
-    @Override
-    public boolean estimates() {
-      return parts > 1;
-    }
-
-    /** The mean gradient of the parts. */
-    @Override
-    public double lossAndGradient(long step) {
-      FlatVector one = v.scratch().getFirst();
-      v.gradient().fill(0);
-      Arrays.fill(norms, 0);
-      double loss = 0;
-      for (int i = 0; i < parts; i++) {
-        loss += v.losses().gradient(v.losses().batch() * parts + i, v.x(), one) / parts;
-        layers.add(1.0 / parts, one, norms);
-        v.gradient().axpy(1.0 / parts, one);
+  public Step on(Vectors v) {
+    LayerNorms layers = new LayerNorms(v.layout());
+    FlatVector m = v.moments().getFirst();
+    double[] lengths = new double[layers.count()];
+    // These are the norms of the gradient, or their mean over the parts.
+    double[] norms = new double[layers.count()];
+    return new Step() {
+      @Override
+      public boolean estimates() {
+        return parts > 1;
       }
-      return loss;
-    }
 
-    @Override
-    public void apply(double rate, long step, double gradientScale) {
-      if (parts == 1) {
+      /** The mean gradient of the parts. */
+      @Override
+      public double lossAndGradient(long step) {
+        FlatVector one = v.scratch().getFirst();
+        v.gradient().fill(0);
         Arrays.fill(norms, 0);
-        layers.add(1, v.gradient(), norms);
+        double loss = 0;
+        for (int i = 0; i < parts; i++) {
+          loss += v.losses().gradient(v.losses().batch() * parts + i, v.x(), one) / parts;
+          layers.add(1.0 / parts, one, norms);
+          v.gradient().axpy(1.0 / parts, one);
+        }
+        return loss;
       }
-      Arrays.fill(lengths, 0);
-      layers.add(1, v.x(), lengths);
-      for (int l = 0; l < layers.count(); l++) {
-        double ofLayer = rate * layers.ratio(l, lengths, norms);
-        layers.apply(
-            l,
-            2,
-            (values, from, count) -> {
-              double[] x = values[0];
-              double[] mean = values[1];
-              for (int i = 0; i < count; i++) {
-                mean[i] = momentum * mean[i] + ofLayer * (values[2][i] + weightDecay * x[i]);
-                x[i] -= mean[i];
-              }
-            },
-            v.x(),
-            m,
-            v.gradient());
+
+      @Override
+      public void apply(double rate, long step, double gradientScale) {
+        if (parts == 1) {
+          Arrays.fill(norms, 0);
+          layers.add(1, v.gradient(), norms);
+        }
+        Arrays.fill(lengths, 0);
+        layers.add(1, v.x(), lengths);
+        for (int l = 0; l < layers.count(); l++) {
+          double ofLayer = rate * layers.ratio(l, lengths, norms);
+          layers.apply(
+              l,
+              2,
+              (values, from, count) -> {
+                double[] x = values[0];
+                double[] mean = values[1];
+                for (int i = 0; i < count; i++) {
+                  mean[i] = momentum * mean[i] + ofLayer * (values[2][i] + weightDecay * x[i]);
+                  x[i] -= mean[i];
+                }
+              },
+              v.x(),
+              m,
+              v.gradient());
+        }
       }
-    }
+    };
   }
 
   private static final Option<Double> DECAY = InnerOptimizerProvider.WEIGHT_DECAY.withDefault(1e-4);

@@ -2,6 +2,7 @@ package org.estafette.methods.train;
 
 import com.google.auto.service.AutoService;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import org.estafette.algorithm.method.MethodInfo;
@@ -314,9 +315,7 @@ public record LocalNewton(
 
     @Override
     public SequencedMap<String, FlatVector> vectors() {
-      SequencedMap<String, FlatVector> map = new LinkedHashMap<>();
-      map.put("question", question);
-      return map;
+      return new LinkedHashMap<>(Map.of("question", question));
     }
   }
 

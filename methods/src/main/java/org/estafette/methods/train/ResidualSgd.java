@@ -1,7 +1,6 @@
 package org.estafette.methods.train;
 
 import com.google.auto.service.AutoService;
-import java.util.List;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
@@ -43,51 +42,38 @@ public record ResidualSgd(double absorbed, double momentum, double weightDecay)
 
   @Override
   public Step on(Vectors v) {
-    return new Steps(v.x(), v.gradient(), v.moments());
-  }
+    FlatVector x = v.x();
+    FlatVector gradient = v.gradient();
+    FlatVector residual = v.moments().get(0);
+    FlatVector m = v.moments().get(1);
+    return new Step() {
+      @Override
+      public void beginRound() {
+        x.axpy(-1, residual);
+      }
 
-  private final class Steps implements Step {
-    private final FlatVector x;
-    private final FlatVector gradient;
-    private final FlatVector residual;
-    private final FlatVector m;
+      @Override
+      public void apply(double rate, long step, double gradientScale) {
+        InnerOptimizers.scaleAndDecay(x, gradient, weightDecay, gradientScale);
+        m.scale(momentum);
+        m.axpy(1, gradient);
+        x.axpy(-rate, m);
+        residual.axpy(rate, m);
+        residual.scale(1 - absorbed);
+      }
 
-    Steps(FlatVector x, FlatVector gradient, List<FlatVector> moments) {
-      this.x = x;
-      this.gradient = gradient;
-      this.residual = moments.get(0);
-      this.m = moments.get(1);
-    }
-
-    @Override
-    public void beginRound() {
-      x.axpy(-1, residual);
-    }
-
-    @Override
-    public void apply(double rate, long step, double gradientScale) {
-      InnerOptimizers.scaleAndDecay(x, gradient, weightDecay, gradientScale);
-      m.scale(momentum);
-      m.axpy(1, gradient);
-      x.axpy(-rate, m);
-      residual.axpy(rate, m);
-      residual.scale(1 - absorbed);
-    }
-
-    @Override
-    public void endRound() {
-      x.axpy(1, residual);
-    }
+      @Override
+      public void endRound() {
+        x.axpy(1, residual);
+      }
+    };
   }
 
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Double> ABSORBED =
         Option.number(
-            "absorbed",
-            0.5,
-            new Range(0, true, 1, false),
-            "Share of a step that is taken at once.");
+            "absorbed", 0.5, Range.aboveUpTo(0, 1), "Share of a step that is taken at once.");
     private static final Option<Double> DECAY = WEIGHT_DECAY.withDefault(0.0);
 
     @Override

@@ -44,8 +44,6 @@ public final class AsyncPushSum extends AbstractPushSum {
     }
   }
 
-  private final long length;
-  private final Precision precision;
   private final Map<PeerId, Edge> outgoing = new TreeMap<>();
   private final Map<PeerId, Edge> incoming = new TreeMap<>();
 
@@ -57,8 +55,6 @@ public final class AsyncPushSum extends AbstractPushSum {
 
   public AsyncPushSum(long length, Precision precision, PushSum.Step step) {
     super(length, precision, step);
-    this.length = length;
-    this.precision = precision;
     this.composed = precision.zeros(length);
   }
 
@@ -91,15 +87,10 @@ public final class AsyncPushSum extends AbstractPushSum {
   private Edge edge(Map<PeerId, Edge> edges, PeerId peer) {
     @Nullable Edge known = edges.get(peer);
     if (known == null) {
-      known = new Edge(precision.zeros(length));
+      known = new Edge(own.precision().zeros(own.length()));
       edges.put(peer, known);
     }
     return known;
-  }
-
-  @Override
-  public boolean conflatable() {
-    return true;
   }
 
   @Override

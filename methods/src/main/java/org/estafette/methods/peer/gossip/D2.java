@@ -31,8 +31,6 @@ public final class D2 extends AveragingMethod {
   private boolean begun;
 
   /**
-   * For vectors of that length and precision.
-   *
    * @param lazy whether W is replaced by (W + I)/2: exact diffusion
    */
   public D2(long length, Precision precision, boolean lazy) {

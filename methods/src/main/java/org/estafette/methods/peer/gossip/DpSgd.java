@@ -33,8 +33,6 @@ public final class DpSgd implements PeerMailbox {
   private final FlatVector step;
 
   /**
-   * For vectors of that length and precision.
-   *
    * @param overlap whether messages carry the parameters before the local steps
    */
   public DpSgd(long length, Precision precision, boolean overlap) {

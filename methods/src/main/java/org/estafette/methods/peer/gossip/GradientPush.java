@@ -31,8 +31,6 @@ public final class GradientPush extends AveragingMethod {
   private int done;
 
   /**
-   * For vectors of that length and precision.
-   *
    * @param averagings of each round
    */
   public GradientPush(long length, Precision precision, int averagings) {

@@ -66,8 +66,6 @@ public final class LessBit implements PeerMethod {
   private double spread = Double.NaN;
 
   /**
-   * Creates one worker's side of the method.
-   *
    * @param parts m, the exchanges in which every parameter is sent once
    * @param theta θ
    * @param equal whether all workers start from the same parameters, which are then the first
@@ -189,7 +187,7 @@ public final class LessBit implements PeerMethod {
         difference.difference(theirs, shift);
         squares += difference.squaredNorm();
         dual.axpy(weight, difference);
-        add(-weight * parts, shift, turn);
+        add(-weight * parts, turn);
       }
       applyMessage(message.vector(), theirs, theirTurn % parts, updatesDual ? weight * parts : 0);
     }
@@ -205,9 +203,9 @@ public final class LessBit implements PeerMethod {
   }
 
   /** z ← z + a·(x − h) for the parameters of this worker's turn. */
-  private void add(double a, FlatVector from, int turn) {
+  private void add(double a, int turn) {
     for (long i = turn; i < own.length(); i += parts) {
-      dual.set(i, dual.get(i) + a * (own.get(i) - from.get(i)));
+      dual.set(i, dual.get(i) + a * (own.get(i) - shift.get(i)));
     }
   }
 

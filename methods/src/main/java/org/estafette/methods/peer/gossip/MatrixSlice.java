@@ -24,9 +24,8 @@ public record MatrixSlice(long offset, int rows, int columns, int rank) {
       if (isMatrix(tensor)) {
         int rows = tensor.shape().get(0);
         int columns = Math.toIntExact(tensor.size() / rows);
-        matrices.add(
-            new MatrixSlice(
-                tensor.offset(), rows, columns, Math.min(rank, Math.min(rows, columns))));
+        int capped = Math.min(rank, Math.min(rows, columns));
+        matrices.add(new MatrixSlice(tensor.offset(), rows, columns, capped));
       }
     }
     return List.copyOf(matrices);

@@ -12,8 +12,6 @@ public final class PairwiseAverage {
   private final FlatVector x;
 
   /**
-   * A worker's model.
-   *
    * @param x changed in place
    */
   public PairwiseAverage(FlatVector x) {

@@ -37,6 +37,7 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
+import org.estafette.notice.Texts;
 import org.estafette.topology.advice.GraphRequirements;
 import org.jspecify.annotations.Nullable;
 
@@ -160,11 +161,7 @@ public final class PairwiseWorker implements Peer {
       partner = null; // Its reply, if any, is lost.
       effects.cancelTimer(TIMEOUT);
     }
-    for (PeerId gone : List.copyOf(answered.keySet())) {
-      if (!live.contains(gone)) {
-        forget(gone);
-      }
-    }
+    answered.keySet().stream().filter(p -> !live.contains(p)).toList().forEach(this::forget);
   }
 
   private void wire(View view, Effects effects) {
@@ -270,16 +267,9 @@ public final class PairwiseWorker implements Peer {
       model.trained(delta.vector());
     }
     round++;
+    double spread = averages == 0 ? Double.NaN : Math.sqrt(squares / averages);
     effects.decided(
-        new Decision.Mixed(
-            self,
-            e.report(self.slot()),
-            round,
-            averages,
-            0,
-            1,
-            averages == 0 ? Double.NaN : Math.sqrt(squares / averages),
-            1));
+        new Decision.Mixed(self, e.report(self.slot()), round, averages, 0, 1, spread, 1));
     averages = 0;
     squares = 0;
     train(effects);
@@ -316,11 +306,8 @@ public final class PairwiseWorker implements Peer {
       }
       case KeyMessage keys -> {} // Only a server that protects pushes exchanges keys.
       case Update other -> {
-        refused(
-            other.header(),
-            Refusal.WRONG_SHAPE,
-            other.getClass().getSimpleName() + " (expected a message from a neighbour)",
-            effects);
+        String detail = other.getClass().getSimpleName() + " (expected a message from a neighbour)";
+        refused(other.header(), Refusal.WRONG_SHAPE, detail, effects);
         other.discard();
       }
     }
@@ -330,11 +317,8 @@ public final class PairwiseWorker implements Peer {
     if (h.run() != plan.run()) {
       refused(h, Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + plan.run() + ")", effects);
     } else if (values.length() != x.length() || values.precision() != x.precision()) {
-      refused(
-          h,
-          Refusal.WRONG_SHAPE,
-          values + " (expected " + x.precision() + ", length=" + x.length() + ")",
-          effects);
+      String detail = values + " (expected " + x.precision() + ", length=" + x.length() + ")";
+      refused(h, Refusal.WRONG_SHAPE, detail, effects);
     } else if (!values.isFinite()) {
       refused(h, Refusal.NOT_FINITE, "from " + h.sender() + ", round=" + h.round(), effects);
     } else {
@@ -376,22 +360,17 @@ public final class PairwiseWorker implements Peer {
 
   /** Echoes the incarnation and number of the request, so that its sender can match the reply. */
   private void reply(PeerId requester, Answered to, Effects effects) {
+    Header h = header(to.incarnation(), to.number());
     effects.send(
-        requester,
-        new NeighbourShare(
-            header(to.incarnation(), to.number()),
-            new ExchangeTag(ANSWER, 0, 1),
-            to.half().retain()));
+        requester, new NeighbourShare(h, new ExchangeTag(ANSWER, 0, 1), to.half().retain()));
   }
 
   private void answer(NeighbourShare s, Effects effects) {
     Header h = s.header();
     if (!h.sender().equals(partner) || h.version() != incarnation || h.round() != requests) {
-      refused(
-          h,
-          Refusal.DUPLICATE,
-          "reply=" + h.round() + " (expected reply " + requests + " from " + partner + ")",
-          effects);
+      String detail =
+          Texts.format("reply=%s (expected reply %s from %s)", h.round(), requests, partner);
+      refused(h, Refusal.DUPLICATE, detail, effects);
       s.discard();
       return;
     }
@@ -442,9 +421,7 @@ public final class PairwiseWorker implements Peer {
   /** Releases the replies that are kept for retries. */
   @Override
   public void close() {
-    for (PeerId worker : List.copyOf(answered.keySet())) {
-      forget(worker);
-    }
+    List.copyOf(answered.keySet()).forEach(this::forget);
   }
 
   @AutoService(PeerProvider.class)

@@ -53,8 +53,6 @@ public final class PowerGossip implements PeerMethod {
   private double spread = Double.NaN;
 
   /**
-   * Creates one worker's side of the method.
-   *
    * @param rank r
    * @param iterations power iterations per round, one exchange each
    */
@@ -174,32 +172,20 @@ public final class PowerGossip implements PeerMethod {
 
   @Override
   public boolean average(FlatVector x) {
-    double squares = 0;
-    int answered = 0;
-    if (exchange == 0) {
-      squares += averageOthers();
-    }
+    double squares = exchange == 0 ? averageOthers() : 0;
+    int answered = received.size();
     for (int j = 0; j < around.from().size(); j++) {
       PeerId peer = around.from().get(j);
       Lease message = received.get(peer);
       PowerEdge edge = edge(peer);
       if (firstRound) {
         edge.skip(1);
+      } else if (message != null && countOf(peer) != edge.count()) {
+        edge.reset(Math.max(countOf(peer), edge.count()) + 1);
+      } else if (message != null) {
+        squares += edge.advance(message.vector());
+        edge.move(own, around.fromWeights().get(j));
       }
-      if (message == null) {
-        continue;
-      }
-      answered++;
-      long theirs = (long) counts.getOrDefault(peer, 0.0).doubleValue() - 1;
-      if (firstRound) {
-        continue;
-      }
-      if (theirs != edge.count()) {
-        edge.reset(Math.max(theirs, edge.count()) + 1);
-        continue;
-      }
-      squares += edge.advance(message.vector());
-      edge.move(own, around.fromWeights().get(j));
     }
     close();
     spread = answered == 0 ? Double.NaN : Math.sqrt(squares / answered);
@@ -208,6 +194,11 @@ public final class PowerGossip implements PeerMethod {
     firstRound &= more;
     x.copyFrom(own);
     return more;
+  }
+
+  /** The iterations that a neighbour has done on its edge; −1 in its first round. */
+  private long countOf(PeerId neighbour) {
+    return counts.getOrDefault(neighbour, 0.0).longValue() - 1;
   }
 
   /** Plain gossip of the tensors that are not matrices; returns the sum of squared distances. */
@@ -221,7 +212,7 @@ public final class PowerGossip implements PeerMethod {
       PeerId peer = around.from().get(j);
       Lease message = received.get(peer);
       if (message != null) {
-        long count = (long) counts.getOrDefault(peer, 0.0).doubleValue() - 1;
+        long count = countOf(peer);
         messages.add(message.vector());
         weights.add(around.fromWeights().get(j));
         starts.add(count < 0 ? 0 : products(count));
