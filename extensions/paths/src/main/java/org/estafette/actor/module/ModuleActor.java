@@ -1,5 +1,6 @@
 package org.estafette.actor.module;
 
+import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
@@ -14,35 +15,32 @@ public final class ModuleActor {
 
   public static void spawn(ActorContext<?> parent, ModuleHost host) {
     parent.watch(
-        parent.spawn(
-            Behaviors.<Ended>setup(context -> {
-              context.pipeToSelf(host.ended(), (_, failure) -> new Ended(failure));
-              return Behaviors.receive(Ended.class)
-                  .onMessage(
-                      Ended.class,
-                      m -> {
-                        if (m.failure() != null) {
-                          throw unchecked(m.failure());
-                        }
-                        return Behaviors.stopped();
-                      })
-                  .onSignal(
-                      PostStop.class,
-                      s -> {
-                        host.leaveNow();
-                        return Behaviors.same();
-                      })
-                  .build();
-            }),
-            "modules"));
+        parent.spawn(Behaviors.<Ended>setup(context -> watching(context, host)), "modules"));
   }
 
-  private static RuntimeException unchecked(Throwable failure) {
+  private static Behavior<Ended> watching(ActorContext<Ended> context, ModuleHost host) {
+    context.pipeToSelf(host.ended(), (_, failure) -> new Ended(failure));
+    return Behaviors.receive(Ended.class)
+        .onMessage(Ended.class, ModuleActor::stop)
+        .onSignal(
+            PostStop.class,
+            _ -> {
+              host.leaveNow();
+              return Behaviors.same();
+            })
+        .build();
+  }
+
+  private static Behavior<Ended> stop(Ended ended) {
+    Throwable failure = ended.failure();
+    if (failure == null) {
+      return Behaviors.stopped();
+    }
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    return cause instanceof RuntimeException e
+    throw cause instanceof RuntimeException e
         ? e
         : new IllegalStateException("the module server cannot go on: " + cause, cause);
   }

@@ -154,8 +154,7 @@ public final class ModuleDriver implements ModelSource {
   }
 
   private Phase fill(Waiting waiting) {
-    ModuleServers.Places map =
-        servers.complete() || impatient ? servers.place().orElse(null) : null;
+    ModuleMap map = servers.complete() || impatient ? servers.place().orElse(null) : null;
     if (map == null) {
       await(servers.missing());
       return waiting;
@@ -163,7 +162,7 @@ public final class ModuleDriver implements ModelSource {
     map.lines().forEach(this::say);
     awaited = "";
     setup.log().live().awaiting("sending the modules to their servers");
-    ModuleStore store = map.open().get();
+    ModuleStore store = servers.open(map);
     ServerState from = waiting.from();
     return new Filling(from, inBackground(() -> filled(store, from)));
   }
@@ -230,12 +229,8 @@ public final class ModuleDriver implements ModelSource {
     Map<String, ServerMessage.Register> kept = new LinkedHashMap<>(registrations);
     for (RegisteredWorker worker : List.copyOf(workers.all())) {
       run.sendAway(worker, "it waits until the modules are placed anew");
-      setup
-          .log()
-          .monitor()
-          .decided(
-              setup.log().clock().getAsDouble(),
-              new Decision.Left(worker.id(), worker.incarnation(), 0));
+      Decision left = new Decision.Left(worker.id(), worker.incarnation(), 0);
+      setup.log().monitor().decided(setup.log().clock().getAsDouble(), left);
     }
     registrations.putAll(kept);
     setup.log().live().awaiting("going back to the newest checkpoint");
@@ -260,15 +255,12 @@ public final class ModuleDriver implements ModelSource {
             : Texts.format(
                 "the run goes back from version %d to %s; the %,d tokens since then are lost",
                 now.version(), where, now.tokens() - tokens));
+    long steps = to == null ? 0 : to.localSteps();
+    double batches = to == null ? 0 : setup.budget().batches(to);
     setup
         .log()
         .monitor()
-        .goBack(
-            setup.log().clock().getAsDouble(),
-            tokens,
-            to == null ? 0 : to.localSteps(),
-            to == null ? 0 : setup.budget().batches(to),
-            version);
+        .goBack(setup.log().clock().getAsDouble(), tokens, steps, batches, version);
     run.wentBack();
     return next;
   }

@@ -1,6 +1,7 @@
 package org.estafette.actor.module;
 
 import akka.actor.typed.ActorSystem;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.estafette.actor.host.Host;
@@ -11,7 +12,6 @@ import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.path.modules.ModuleServer;
 import org.estafette.cache.Sizes;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.feature.paths.ConfiguredModules;
 import org.estafette.training.transport.TensorPort;
@@ -41,15 +41,11 @@ public final class ModuleHost {
   /** Starts one, which registers with the run. */
   public static ModuleHost start(ActorSystem<?> system, TensorPort port, Setup setup) {
     ModuleHost started = new ModuleHost(setup);
+    Duration patience = ConfiguredModules.patienceOfGuest(setup.config());
     HostOffer offer = new HostOffer(setup.memoryBytes(), 0);
     Host.Setup who =
         port.isGuest()
-            ? new Host.Setup(
-                setup.key(),
-                ModuleServers.PURPOSE,
-                setup.facts(),
-                offer,
-                ConfiguredModules.patienceOfGuest(setup.config()))
+            ? new Host.Setup(setup.key(), ModuleServers.PURPOSE, setup.facts(), offer, patience)
             : new Host.Setup(setup.key(), ModuleServers.PURPOSE, setup.facts(), offer);
     Host host = Host.start(system, port, who, started.new Events());
     started.host.complete(host);
@@ -122,10 +118,8 @@ public final class ModuleHost {
       } else if (!announced) {
         announced = true;
         int count = current.modules();
-        show(
-            Texts.format(
-                "holds %s with %s of parameters",
-                count == 1 ? "1 module" : count + " modules", Sizes.bytes(elements * Float.BYTES)));
+        String held = count == 1 ? "1 module" : count + " modules";
+        show("holds " + held + " with " + Sizes.bytes(elements * Float.BYTES) + " of parameters");
       }
     }
 

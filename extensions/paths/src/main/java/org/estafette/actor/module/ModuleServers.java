@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.estafette.actor.host.HostInfo;
 import org.estafette.actor.host.Hosts;
@@ -94,11 +93,7 @@ final class ModuleServers {
   }
 
   /** Where the modules would go now; empty if they do not fit. */
-  Optional<Places> place() {
-    return map().map(map -> new Places(map.lines(), () -> open(map)));
-  }
-
-  private synchronized Optional<ModuleMap> map() {
+  synchronized Optional<ModuleMap> place() {
     return ModuleMap.of(placement, staying(), wanted);
   }
 
@@ -130,7 +125,7 @@ final class ModuleServers {
   }
 
   /** Gives the servers their modules, still without values. Any earlier store is lost. */
-  private synchronized ModuleStore open(ModuleMap map) {
+  synchronized ModuleStore open(ModuleMap map) {
     lose("the modules were placed anew");
     RemoteModules store =
         new RemoteModules(placement.plan(), map.hosts(), ++sessions, hosts, this::await);
@@ -155,7 +150,7 @@ final class ModuleServers {
     return !leaving.isEmpty()
         || (used < wanted
             && present.size() > used
-            && map().filter(map -> map.held().size() > used).isPresent());
+            && place().filter(map -> map.held().size() > used).isPresent());
   }
 
   /** Gives the store up, whose calls then fail for this reason, and lets those go that want to. */
@@ -293,12 +288,4 @@ final class ModuleServers {
       lose("the run has ended");
     }
   }
-
-  /**
-   * Where the modules would go.
-   *
-   * @param lines describe that to users
-   * @param open gives the servers their modules, still without values; any earlier store is lost
-   */
-  record Places(List<String> lines, Supplier<ModuleStore> open) {}
 }

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.estafette.notice.Require;
-import org.estafette.notice.Texts;
 
 /**
  * How many modules each level has, such as 2x2. Modules are numbered level by level. Paths are
@@ -22,12 +21,11 @@ public record PathShape(List<Integer> choices) {
   public PathShape {
     choices = List.copyOf(choices);
     double paths = choices.stream().mapToDouble(n -> n).reduce(1, (a, b) -> a * b);
-    if (choices.isEmpty() || choices.stream().anyMatch(n -> n < 1) || paths > MOST_PATHS) {
-      throw new IllegalArgumentException(
-          Texts.format(
-              "modules per level=%s (expected at least one each, and at most %s paths)",
-              choices, MOST_PATHS));
-    }
+    Require.argument(
+        !choices.isEmpty() && choices.stream().allMatch(n -> n >= 1) && paths <= MOST_PATHS,
+        "modules per level=%s (expected at least one each, and at most %s paths)",
+        choices,
+        MOST_PATHS);
   }
 
   /**

@@ -55,20 +55,21 @@ final class StoredPaths implements ModelPart {
   static Optional<ModelPart> find(
       Path model, @Nullable Path base, @Nullable Integer wanted, Unchosen unchosen)
       throws IOException {
-    StoredPaths paths =
-        mayBeIn(model)
-            ? new StoredPaths(CheckpointLocator.open(model), base, wanted, unchosen)
-            : null;
-    if (wanted != null && paths == null) {
+    if (!mayBeIn(model)) {
+      if (wanted != null) {
+        throw new ConfigException(
+            "--path with "
+                + model
+                + ", which has none (expected a run that was trained with --paths)");
+      }
+      return Optional.empty();
+    }
+    StoredPaths paths = new StoredPaths(CheckpointLocator.open(model), base, wanted, unchosen);
+    if (wanted != null && (wanted < 0 || wanted >= paths.count())) {
       throw new ConfigException(
-          "--path with "
-              + model
-              + ", which has none (expected a run that was trained with --paths)");
+          "--path " + wanted + " (expected 0 to " + (paths.count() - 1) + ")");
     }
-    if (wanted != null && paths != null && (wanted < 0 || wanted >= paths.count())) {
-      throw new ConfigException("--path " + wanted + " (expected " + paths.range() + ")");
-    }
-    return Optional.ofNullable(paths);
+    return Optional.of(paths);
   }
 
   /** Looks only at names, so that an ordinary checkpoint is not verified twice. */
@@ -81,10 +82,6 @@ final class StoredPaths implements ModelPart {
             ? List.of(model)
             : CheckpointLocator.store(model).list();
     return checkpoints.stream().anyMatch(c -> Files.exists(c.resolve(ModuleFiles.INDEX)));
-  }
-
-  private String range() {
-    return "0 to " + (count() - 1);
   }
 
   private int count() {
@@ -112,12 +109,8 @@ final class StoredPaths implements ModelPart {
 
   private ModelFolder openFor(int[] prompt) {
     int number = chosen != null ? chosen : modules.router().route(prompt);
-    System.err.println(
-        "  path      "
-            + number
-            + " of "
-            + count()
-            + (chosen != null ? "" : ", chosen by the router"));
+    String how = chosen != null ? "" : ", chosen by the router";
+    System.err.println("  path      " + number + " of " + count() + how);
     return Uncheck.get(() -> open(number));
   }
 

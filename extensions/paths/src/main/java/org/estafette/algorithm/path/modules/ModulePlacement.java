@@ -1,6 +1,7 @@
 package org.estafette.algorithm.path.modules;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +42,7 @@ public record ModulePlacement(PathPlan plan, int vectors) {
 
   /** The modules of that many servers with enough memory. */
   public List<List<Integer>> evenly(int servers) {
-    return place(IntStream.range(0, servers).mapToObj(_ -> Long.MAX_VALUE).toList(), true)
-        .orElseThrow();
+    return place(Collections.nCopies(servers, Long.MAX_VALUE), true).orElseThrow();
   }
 
   /**

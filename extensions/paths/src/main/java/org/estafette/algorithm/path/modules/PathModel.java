@@ -10,6 +10,7 @@ import org.estafette.algorithm.path.Modules;
 import org.estafette.algorithm.path.PathPlan;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
+import org.estafette.notice.Require;
 import org.estafette.notice.Texts;
 
 /**
@@ -40,7 +41,6 @@ public final class PathModel implements Modules {
    * @param bySize whether paths get steps in proportion to their shards, instead of equally many
    */
   public record Rules(List<Long> sizes, boolean rescaled, int turn, boolean bySize) {
-    /** Copies the sizes. */
     public Rules {
       sizes = List.copyOf(sizes);
     }
@@ -58,13 +58,11 @@ public final class PathModel implements Modules {
       ModuleStore store,
       Collection<String> optimizerVectors,
       Rules rules) {
-    if (rules.sizes().size() != plan.shape().paths()
-        || rules.sizes().stream().anyMatch(size -> size < 1)) {
-      throw new IllegalArgumentException(
-          Texts.format(
-              "shard sizes=%s (expected one above 0 for each of %s paths)",
-              rules.sizes(), plan.shape().paths()));
-    }
+    Require.argument(
+        rules.sizes().size() == plan.shape().paths() && rules.sizes().stream().allMatch(n -> n > 0),
+        "shard sizes=%s (expected one above 0 for each of %s paths)",
+        rules.sizes(),
+        plan.shape().paths());
     this.plan = plan;
     this.store = store;
     this.rules = rules;

@@ -33,22 +33,17 @@ public final class ConfiguredPaths {
   private final PathPlan plan;
   private final Router router;
 
-  private ConfiguredPaths(RunConfig config, List<LayerRange> layers, PathPlan plan) {
-    this.config = config;
-    this.layers = layers;
-    this.plan = plan;
-    this.router = RoutedData.router(config);
-  }
-
   /**
    * The paths of a run whose router is fitted.
    *
    * @throws ConfigException if the model cannot be divided like this
    */
-  static ConfiguredPaths of(RunConfig config, ModelSpec model) {
+  ConfiguredPaths(RunConfig config, ModelSpec model) {
     PathShape shape = PathsSection.of(config).shape().orElseThrow();
-    List<LayerRange> layers = layers(config, shape, PathPlan.blocks(model.base()));
-    return new ConfiguredPaths(config, layers, PathPlan.of(shape, model.trained(), layers));
+    this.config = config;
+    this.layers = layers(config, shape, PathPlan.blocks(model.base()));
+    this.plan = PathPlan.of(shape, model.trained(), layers);
+    this.router = RoutedData.router(config);
   }
 
   static ConfigException refusal(RunConfig config, String with) {

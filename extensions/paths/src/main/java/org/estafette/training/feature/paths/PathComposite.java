@@ -60,14 +60,9 @@ record PathComposite(ConfiguredPaths paths, Dataset data) implements CompositeMo
           ((Modules) state).readPath(path, parameters);
           load.run();
         };
-    return PathScores.measure(
-            scorer,
-            (RoutedValidation) data,
-            (Batch.Tokens) batch,
-            paths.plan().shape().paths(),
-            loadPath,
-            from,
-            to)
+    RoutedValidation routed = (RoutedValidation) data;
+    int count = paths.plan().shape().paths();
+    return PathScores.measure(scorer, routed, (Batch.Tokens) batch, count, loadPath, from, to)
         .ofBatches();
   }
 }

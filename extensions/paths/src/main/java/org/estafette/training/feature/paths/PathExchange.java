@@ -38,7 +38,7 @@ public final class PathExchange extends CentralExchange {
   public PathExchange(Setup setup) {
     super(setup);
     this.config = setup.config();
-    this.paths = ConfiguredPaths.of(config, setup.model());
+    this.paths = new ConfiguredPaths(config, setup.model());
   }
 
   public ConfiguredPaths paths() {
@@ -132,14 +132,10 @@ public final class PathExchange extends CentralExchange {
     long modules = servers() > 0 ? 0 : paths.plan().parameters() * Float.BYTES;
     int outer = node.outerVectors();
     int snapshots = PortPlan.large(setup().vectorBytes()) ? 1 : 2;
+    long copies = (snapshots + outer) * modules;
     return Footprint.of("server", "modules", Place.HOST, modules)
         .plus(Footprint.of("server", "outer optimizer", Place.HOST, outer * modules))
-        .plus(
-            Footprint.of(
-                "server",
-                "modules being validated or saved",
-                Place.HOST,
-                (snapshots + outer) * modules))
+        .plus(Footprint.of("server", "modules being validated or saved", Place.HOST, copies))
         .plus(
             node.vectors(
                 "server", "paths being assembled, validated and saved", 4 + node.aggregates()))
