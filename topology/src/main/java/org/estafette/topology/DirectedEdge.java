@@ -4,8 +4,7 @@ package org.estafette.topology;
 public record DirectedEdge(int from, int to) {
   public DirectedEdge {
     if (from < 0 || to < 0 || from == to) {
-      throw new IllegalArgumentException(
-          "arc " + from + "→" + to + " (expected two different nodes from 0)");
+      throw Checks.refusal("arc %s→%s (expected two different nodes from 0)", from, to);
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** An immutable directed graph over the nodes 0 … size − 1, for push-sum. */
 public final class DirectedGraph {
@@ -22,25 +23,13 @@ public final class DirectedGraph {
    * @throws IllegalArgumentException if there are no nodes, or an arc has an unknown node
    */
   public static DirectedGraph of(int size, Collection<DirectedEdge> arcs) {
-    if (size < 1) {
-      throw new IllegalArgumentException("size=" + size + " (expected at least one node)");
-    }
-    List<TreeSet<Integer>> out = new ArrayList<>();
-    List<TreeSet<Integer>> in = new ArrayList<>();
-    for (int i = 0; i < size; i++) {
-      out.add(new TreeSet<>());
-      in.add(new TreeSet<>());
-    }
+    Checks.require(size >= 1, "size=%s (expected at least one node)", size);
+    List<TreeSet<Integer>> out = Stream.generate(TreeSet<Integer>::new).limit(size).toList();
+    List<TreeSet<Integer>> in = Stream.generate(TreeSet<Integer>::new).limit(size).toList();
     for (DirectedEdge arc : arcs) {
       if (arc.from() >= size || arc.to() >= size) {
-        throw new IllegalArgumentException(
-            "arc "
-                + arc
-                + " (expected nodes 0 … "
-                + (size - 1)
-                + " of a graph with n="
-                + size
-                + ")");
+        throw Checks.refusal(
+            "arc %s (expected nodes 0 … %s of a graph with n=%s)", arc, size - 1, size);
       }
       out.get(arc.from()).add(arc.to());
       in.get(arc.to()).add(arc.from());
@@ -99,18 +88,6 @@ public final class DirectedGraph {
   }
 
   private static boolean reachesAll(int[][] next) {
-    boolean[] seen = new boolean[next.length];
-    int[] queue = new int[next.length];
-    seen[0] = true;
-    int filled = 1;
-    for (int head = 0; head < filled; head++) {
-      for (int to : next[queue[head]]) {
-        if (!seen[to]) {
-          seen[to] = true;
-          queue[filled++] = to;
-        }
-      }
-    }
-    return filled == next.length;
+    return Arrays.stream(Graph.distancesFrom(0, next)).noneMatch(d -> d == Graph.UNREACHABLE);
   }
 }

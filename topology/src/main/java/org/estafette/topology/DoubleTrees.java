@@ -10,8 +10,8 @@ package org.estafette.topology;
 public record DoubleTrees(Graph a, Graph b) {
   public DoubleTrees {
     if (a.size() != b.size() || !a.isTree() || !b.isTree()) {
-      throw new IllegalArgumentException(
-          "double trees: a=" + a + ", b=" + b + " (expected two trees over the same nodes)");
+      throw Checks.refusal(
+          "double trees: a=%s, b=%s (expected two trees over the same nodes)", a, b);
     }
   }
 

@@ -21,13 +21,10 @@ public record Edge(int a, int b) implements Comparable<Edge> {
       throw new IllegalArgumentException("edge " + a + "–" + b + " (expected nodes from 0)");
     }
     if (a == b) {
-      throw new IllegalArgumentException(
-          "edge "
-              + a
-              + "–"
-              + b
-              + " joins a node to itself (expected two different nodes; a node's own weight is part"
-              + " of every mixing matrix)");
+      throw Checks.refusal(
+          "edge %s–%s joins a node to itself (expected two different nodes; a node's own weight is"
+              + " part of every mixing matrix)",
+          a, b);
     }
     if (a > b) {
       int first = b;

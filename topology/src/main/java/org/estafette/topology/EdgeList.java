@@ -29,10 +29,8 @@ public final class EdgeList {
         continue;
       }
       Matcher m = EDGE.matcher(content);
-      if (!m.matches()) {
-        throw new IllegalArgumentException(
-            "line " + (i + 1) + ": \"" + content + "\" (expected two node numbers, such as: 0 3)");
-      }
+      Checks.require(
+          m.matches(), "line %s: \"%s\" (expected two node numbers, such as: 0 3)", i + 1, content);
       try {
         edges.add(new Edge(Integer.parseInt(m.group(1)), Integer.parseInt(m.group(2))));
       } catch (IllegalArgumentException e) {

@@ -2,9 +2,12 @@ package org.estafette.topology;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.apiguardian.api.API;
 
 /**
@@ -30,23 +33,14 @@ public final class Graph {
    * @throws IllegalArgumentException if there are no nodes, or an edge has an unknown node
    */
   public static Graph of(int size, Collection<Edge> edges) {
-    if (size < 1) {
-      throw new IllegalArgumentException("size=" + size + " (expected at least one node)");
-    }
+    Checks.require(size >= 1, "size=%s (expected at least one node)", size);
     TreeSet<Edge> sorted = new TreeSet<>(edges);
     int[] degrees = new int[size];
     for (Edge e : sorted) {
       if (e.b() >= size) {
-        throw new IllegalArgumentException(
-            "edge "
-                + e
-                + " names node "
-                + e.b()
-                + " (expected nodes 0 … "
-                + (size - 1)
-                + " of a graph with n="
-                + size
-                + ")");
+        throw Checks.refusal(
+            "edge %s names node %s (expected nodes 0 … %s of a graph with n=%s)",
+            e, e.b(), size - 1, size);
       }
       degrees[e.a()]++;
       degrees[e.b()]++;
@@ -96,11 +90,7 @@ public final class Graph {
 
   /** The largest number of neighbours of any node. */
   public int maxDegree() {
-    int max = 0;
-    for (int[] n : neighbours) {
-      max = Math.max(max, n.length);
-    }
-    return max;
+    return IntStream.range(0, size()).map(this::degree).max().orElseThrow();
   }
 
   /** Whether every node reaches every other one. */
@@ -115,44 +105,33 @@ public final class Graph {
 
   /** The connected components, each in ascending order, by their smallest node. */
   public List<int[]> components() {
-    boolean[] seen = new boolean[size()];
+    BitSet seen = new BitSet();
     List<int[]> parts = new ArrayList<>();
-    for (int i = 0; i < size(); i++) {
-      if (!seen[i]) {
-        int[] reached = reachedFrom(i);
-        for (int j : reached) {
-          seen[j] = true;
-        }
-        Arrays.sort(reached);
-        parts.add(reached);
-      }
+    for (int first = 0; first < size(); first = seen.nextClearBit(first)) {
+      int[] distance = distancesFrom(first);
+      int[] part = IntStream.range(0, size()).filter(j -> distance[j] != UNREACHABLE).toArray();
+      Arrays.stream(part).forEach(seen::set);
+      parts.add(part);
     }
     return parts;
   }
 
-  private int[] reachedFrom(int node) {
-    int[] distance = distancesFrom(node);
-    int[] reached = new int[size()];
-    int count = 0;
-    for (int j = 0; j < size(); j++) {
-      if (distance[j] != UNREACHABLE) {
-        reached[count++] = j;
-      }
-    }
-    return Arrays.copyOf(reached, count);
-  }
-
   /** Hops from one node to each; {@link #UNREACHABLE} where there is no path. */
   public int[] distancesFrom(int node) {
-    int[] distance = new int[size()];
+    return distancesFrom(node, neighbours);
+  }
+
+  /** The same along arcs, which are given as the targets of each node. */
+  static int[] distancesFrom(int node, int[][] targets) {
+    int[] distance = new int[targets.length];
     Arrays.fill(distance, UNREACHABLE);
     distance[node] = 0;
-    int[] queue = new int[size()];
+    int[] queue = new int[targets.length];
     queue[0] = node;
     int filled = 1;
     for (int head = 0; head < filled; head++) {
       int from = queue[head];
-      for (int to : neighbours[from]) {
+      for (int to : targets[from]) {
         if (distance[to] == UNREACHABLE) {
           distance[to] = distance[from] + 1;
           queue[filled++] = to;
@@ -164,9 +143,7 @@ public final class Graph {
 
   /** Hops between every two nodes, [size][size]; {@link #UNREACHABLE} where there is no path. */
   public int[][] distances() {
-    int[][] all = new int[size()][];
-    Arrays.setAll(all, this::distancesFrom);
-    return all;
+    return IntStream.range(0, size()).mapToObj(this::distancesFrom).toArray(int[][]::new);
   }
 
   /**
@@ -175,34 +152,22 @@ public final class Graph {
    * @throws IllegalStateException for a disconnected graph
    */
   public int diameter() {
-    int longest = 0;
-    for (int[] row : distances()) {
-      for (int d : row) {
-        if (d == UNREACHABLE) {
-          throw new IllegalStateException(
-              "a disconnected graph has no diameter: parts=" + components().size());
-        }
-        longest = Math.max(longest, d);
-      }
+    if (!connected()) {
+      throw new IllegalStateException(
+          "a disconnected graph has no diameter: parts=" + components().size());
     }
-    return longest;
+    return IntStream.range(0, size()).map(this::eccentricity).max().orElseThrow();
   }
 
   /** The node of minimum eccentricity, the smallest on ties: a good root. */
   public int centre() {
-    int best = 0;
-    int minEccentricity = Integer.MAX_VALUE;
-    for (int i = 0; i < size(); i++) {
-      int farthest = 0;
-      for (int d : distancesFrom(i)) {
-        farthest = Math.max(farthest, d);
-      }
-      if (farthest < minEccentricity) {
-        minEccentricity = farthest;
-        best = i;
-      }
-    }
-    return best;
+    List<Integer> all = IntStream.range(0, size()).mapToObj(this::eccentricity).toList();
+    return all.indexOf(Collections.min(all));
+  }
+
+  /** Hops to the farthest node that a node reaches. */
+  int eccentricity(int node) {
+    return Arrays.stream(distancesFrom(node)).max().orElseThrow();
   }
 
   @Override

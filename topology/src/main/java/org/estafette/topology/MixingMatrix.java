@@ -37,12 +37,10 @@ public final class MixingMatrix {
    */
   public static MixingMatrix edgeWeight(Graph graph, double weight) {
     if (!(weight > 0 && weight * graph.maxDegree() <= 1 + 1e-12)) {
-      throw new IllegalArgumentException(
-          "edge weight="
-              + weight
-              + " (expected 0 < weight ≤ 1/"
-              + graph.maxDegree()
-              + ", one over the largest degree; otherwise a node's own weight is negative)");
+      throw Checks.refusal(
+          "edge weight=%s (expected 0 < weight ≤ 1/%s, one over the largest degree; otherwise a"
+              + " node's own weight is negative)",
+          weight, graph.maxDegree());
     }
     return symmetric(graph, (i, j) -> weight);
   }

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** Random graphs. The same seed gives the same graph; drawn again until connected. */
 final class RandomGraphs {
@@ -19,13 +20,10 @@ final class RandomGraphs {
   static Graph regular(int n, int degree, long seed) {
     boolean possible = degree >= 1 && degree < n && (long) n * degree % 2 == 0;
     if (!possible || (degree == 1 && n > 2)) {
-      throw new IllegalArgumentException(
-          "random-regular: n="
-              + n
-              + ", degree="
-              + degree
-              + " (expected 2 ≤ degree < n with n × degree even; otherwise no connected graph"
-              + " exists)");
+      throw Checks.refusal(
+          "random-regular: n=%s, degree=%s (expected 2 ≤ degree < n with n × degree even; otherwise"
+              + " no connected graph exists)",
+          n, degree);
     }
     SplittableRandom random = new SplittableRandom(seed);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -42,10 +40,7 @@ final class RandomGraphs {
 
   /** Pairs stubs until no valid pair is found; fewer than n·degree/2 edges is a failed attempt. */
   private static Set<Edge> pairing(int n, int degree, SplittableRandom random) {
-    int[] stubs = new int[n * degree];
-    for (int i = 0; i < stubs.length; i++) {
-      stubs[i] = i / degree;
-    }
+    int[] stubs = IntStream.range(0, n * degree).map(i -> i / degree).toArray();
     int left = stubs.length;
     Set<Edge> edges = new HashSet<>();
     int misses = 0;
@@ -66,10 +61,8 @@ final class RandomGraphs {
   /** Each of the n(n−1)/2 edges with the same probability, given that the graph is connected. */
   static Graph erdosRenyi(int n, double probability, long seed) {
     double p = probability == 0 ? Math.min(1, 2 * Math.log(Math.max(2, n)) / n) : probability;
-    if (!(p > 0 && p <= 1)) {
-      throw new IllegalArgumentException(
-          "erdos-renyi: probability=" + probability + " (expected 0 < probability ≤ 1)");
-    }
+    Checks.require(
+        p > 0 && p <= 1, "erdos-renyi: probability=%s (expected 0 < probability ≤ 1)", probability);
     SplittableRandom random = new SplittableRandom(seed);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       List<Edge> edges = new ArrayList<>();
@@ -93,14 +86,8 @@ final class RandomGraphs {
 
   private static IllegalArgumentException notConnected(
       String kind, String settings, String remedy) {
-    return new IllegalArgumentException(
-        kind
-            + ": "
-            + settings
-            + " gave no connected graph in "
-            + ATTEMPTS
-            + " draws (expected one; use "
-            + remedy
-            + ")");
+    return Checks.refusal(
+        "%s: %s gave no connected graph in %s draws (expected one; use %s)",
+        kind, settings, ATTEMPTS, remedy);
   }
 }

@@ -3,10 +3,14 @@ package org.estafette.topology;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The tree along which RelaySum passes sums, at one generation. Nodes keep their numbers across
@@ -20,15 +24,17 @@ public final class RelayTree {
   private final long generation;
   private final SortedMap<Integer, Integer> parentOf;
   private final int[] nodes;
+  private final int root;
   private final int[] parents;
   private final int[][] children;
   private final int[] depths;
   private final int[] sizes;
 
-  private RelayTree(long generation, SortedMap<Integer, Integer> parentOf) {
+  private RelayTree(long generation, int root, SortedMap<Integer, Integer> parentOf) {
     this.generation = generation;
     this.parentOf = parentOf;
     this.nodes = parentOf.keySet().stream().mapToInt(Integer::intValue).toArray();
+    this.root = root;
     this.parents = parentOf.values().stream().mapToInt(Integer::intValue).toArray();
     this.children = childrenOf();
     this.depths = new int[nodes.length];
@@ -43,30 +49,12 @@ public final class RelayTree {
    */
   public static RelayTree of(Graph tree, int root) {
     if (!tree.isTree()) {
-      throw new IllegalArgumentException(
-          "a relay needs a tree (expected n − 1 = "
-              + (tree.size() - 1)
-              + " edges without a cycle, was "
-              + tree.edges().size()
-              + (tree.connected() ? "" : " and not connected")
-              + "); use SpanningTree.of(graph, root, BFS)");
+      throw Checks.refusal(
+          "a relay needs a tree (expected n − 1 = %s edges without a cycle, was %s%s); use"
+              + " SpanningTree.of(graph, root, BFS)",
+          tree.size() - 1, tree.edges().size(), tree.connected() ? "" : " and not connected");
     }
-    if (root < 0 || root >= tree.size()) {
-      throw new IllegalArgumentException(
-          "root=" + root + " (expected a node 0 … " + (tree.size() - 1) + ")");
-    }
-    TreeMap<Integer, Integer> parentOf = new TreeMap<>();
-    parentOf.put(root, NONE);
-    List<Integer> queue = new ArrayList<>(List.of(root));
-    for (int head = 0; head < queue.size(); head++) {
-      int from = queue.get(head);
-      for (int to : tree.neighbours(from)) {
-        if (parentOf.putIfAbsent(to, from) == null) {
-          queue.add(to);
-        }
-      }
-    }
-    return new RelayTree(0, parentOf);
+    return new RelayTree(0, root, SpanningTree.parents(tree, root));
   }
 
   /**
@@ -80,60 +68,37 @@ public final class RelayTree {
     TreeMap<Integer, Integer> parents = new TreeMap<>(parentOf);
     List<Integer> roots = new ArrayList<>();
     parents.forEach((node, parent) -> {
-      if (node < 0) {
-        throw new IllegalArgumentException("node=" + node + " (expected numbers from 0)");
-      }
+      Checks.require(node >= 0, "node=%s (expected numbers from 0)", node);
       if (parent == NONE) {
         roots.add(node);
       } else if (!parents.containsKey(parent)) {
-        throw new IllegalArgumentException(
-            "node "
-                + node
-                + " has parent "
-                + parent
-                + ", which is not in the tree (expected one of "
-                + parents.keySet()
-                + ")");
+        throw Checks.refusal(
+            "node %s has parent %s, which is not in the tree (expected one of %s)",
+            node, parent, parents.keySet());
       }
     });
-    if (roots.size() != 1) {
-      throw new IllegalArgumentException("roots=" + roots + " (expected exactly one)");
-    }
-    RelayTree tree = new RelayTree(generation, parents);
-    int reached = tree.sizes[tree.index(roots.getFirst())];
+    Checks.require(roots.size() == 1, "roots=%s (expected exactly one)", roots);
+    RelayTree tree = new RelayTree(generation, roots.getFirst(), parents);
+    int reached = tree.sizes[tree.index(tree.root)];
     if (reached != parents.size()) {
-      throw new IllegalArgumentException(
-          "parents "
-              + parents
-              + " form a cycle (expected all "
-              + parents.size()
-              + " nodes under root "
-              + roots.getFirst()
-              + ", found "
-              + reached
-              + ")");
+      throw Checks.refusal(
+          "parents %s form a cycle (expected all %s nodes under root %s, found %s)",
+          parents, parents.size(), tree.root, reached);
     }
     return tree;
   }
 
   private int[][] childrenOf() {
-    List<List<Integer>> lists = new ArrayList<>();
-    for (int i = 0; i < nodes.length; i++) {
-      lists.add(new ArrayList<>());
-    }
-    parentOf.forEach((node, parent) -> {
-      if (parent != NONE) {
-        lists.get(index(parent)).add(node);
-      }
-    });
-    int[][] all = new int[nodes.length][];
-    Arrays.setAll(all, i -> lists.get(i).stream().mapToInt(Integer::intValue).toArray());
-    return all;
+    Map<Integer, List<Integer>> below =
+        parentOf.keySet().stream().collect(Collectors.groupingBy(this::parent));
+    return Arrays.stream(nodes)
+        .mapToObj(node -> below.getOrDefault(node, List.of()).stream().mapToInt(i -> i).toArray())
+        .toArray(int[][]::new);
   }
 
   /** Depths from the root down, sizes of subtrees from the leaves up. */
   private void measure() {
-    List<Integer> order = new ArrayList<>(List.of(root()));
+    List<Integer> order = new ArrayList<>(List.of(root));
     for (int head = 0; head < order.size(); head++) {
       for (int child : children[index(order.get(head))]) {
         depths[index(child)] = depths[index(order.get(head))] + 1;
@@ -151,14 +116,9 @@ public final class RelayTree {
   private int index(int node) {
     int i = Arrays.binarySearch(nodes, node);
     if (i < 0) {
-      throw new IllegalArgumentException(
-          "node="
-              + node
-              + " is not in the tree of generation "
-              + generation
-              + " (expected one of "
-              + Arrays.toString(nodes)
-              + ")");
+      throw Checks.refusal(
+          "node=%s is not in the tree of generation %s (expected one of %s)",
+          node, generation, Arrays.toString(nodes));
     }
     return i;
   }
@@ -182,12 +142,7 @@ public final class RelayTree {
   }
 
   public int root() {
-    for (int i = 0; i < nodes.length; i++) {
-      if (parents[i] == NONE) {
-        return nodes[i];
-      }
-    }
-    throw new IllegalStateException("no root in " + parentOf);
+    return root;
   }
 
   /** A node's parent; {@link #NONE} for the root. */
@@ -202,15 +157,10 @@ public final class RelayTree {
 
   /** Parent and children, ascending. */
   public int[] neighbours(int node) {
-    int parent = parent(node);
-    int[] below = children[index(node)];
-    if (parent == NONE) {
-      return below.clone();
-    }
-    int[] all = Arrays.copyOf(below, below.length + 1);
-    all[below.length] = parent;
-    Arrays.sort(all);
-    return all;
+    return IntStream.concat(IntStream.of(parent(node)), IntStream.of(children(node)))
+        .filter(other -> other != NONE)
+        .sorted()
+        .toArray();
   }
 
   /** Hops to the root. */
@@ -220,14 +170,11 @@ public final class RelayTree {
 
   /** The edges in ascending order. */
   public List<Edge> edges() {
-    List<Edge> edges = new ArrayList<>();
-    parentOf.forEach((node, parent) -> {
-      if (parent != NONE) {
-        edges.add(new Edge(node, parent));
-      }
-    });
-    Collections.sort(edges);
-    return edges;
+    return Arrays.stream(nodes)
+        .filter(node -> node != root)
+        .mapToObj(node -> new Edge(node, parent(node)))
+        .sorted()
+        .toList();
   }
 
   /** The parent of each node, {@link #NONE} for the root; unmodifiable. */
@@ -242,22 +189,10 @@ public final class RelayTree {
 
   /** The longest path, in hops. */
   public int diameter() {
-    int[] height = new int[nodes.length];
-    int longest = 0;
-    List<Integer> byDepth = new ArrayList<>(parentOf.keySet());
-    byDepth.sort((x, y) -> Integer.compare(depth(y), depth(x)));
-    for (int node : byDepth) {
-      int first = 0;
-      int second = 0;
-      for (int child : children[index(node)]) {
-        int arm = height[index(child)] + 1;
-        second = Math.max(second, Math.min(first, arm));
-        first = Math.max(first, arm);
-      }
-      height[index(node)] = first;
-      longest = Math.max(longest, first + second);
-    }
-    return longest;
+    // In a tree, a longest path begins at a deepest node.
+    int deepest =
+        parentOf.keySet().stream().max(Comparator.comparingInt(this::depth)).orElseThrow();
+    return graph().eccentricity(index(deepest));
   }
 
   /** Mean hops over all ordered pairs, including each node with itself. */
@@ -283,11 +218,8 @@ public final class RelayTree {
 
   /** The tree as a graph over 0 … size − 1, in the order of {@link #nodes()}. */
   public Graph graph() {
-    List<Edge> renumbered = new ArrayList<>();
-    for (Edge e : edges()) {
-      renumbered.add(new Edge(index(e.a()), index(e.b())));
-    }
-    return Graph.of(nodes.length, renumbered);
+    return Graph.of(
+        nodes.length, edges().stream().map(e -> new Edge(index(e.a()), index(e.b()))).toList());
   }
 
   @Override
@@ -302,12 +234,7 @@ public final class RelayTree {
 
   @Override
   public String toString() {
-    return "RelayTree[generation="
-        + generation
-        + ", root="
-        + root()
-        + ", parents="
-        + parentOf
-        + "]";
+    return String.format(
+        Locale.ROOT, "RelayTree[generation=%s, root=%s, parents=%s]", generation, root, parentOf);
   }
 }

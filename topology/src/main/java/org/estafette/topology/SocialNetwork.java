@@ -35,10 +35,7 @@ final class SocialNetwork {
   private SocialNetwork() {}
 
   static Graph graph(int n) {
-    if (n != SIZE) {
-      throw new IllegalArgumentException(
-          "social: n=" + n + " (expected 32: 18 women and 14 events)");
-    }
+    Checks.require(n == SIZE, "social: n=%s (expected 32: 18 women and 14 events)", n);
     List<Edge> edges = new ArrayList<>();
     for (int woman = 0; woman < ATTENDED.length; woman++) {
       for (char event : ATTENDED[woman].toCharArray()) {

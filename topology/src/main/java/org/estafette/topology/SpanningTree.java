@@ -1,8 +1,10 @@
 package org.estafette.topology;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Spanning trees, which let a relay run on any connected graph. */
 public final class SpanningTree {
@@ -16,41 +18,33 @@ public final class SpanningTree {
    * @throws IllegalArgumentException for a disconnected graph or an unknown root
    */
   public static Graph of(Graph graph, int root) {
-    if (root < 0 || root >= graph.size()) {
-      throw new IllegalArgumentException(
-          "root=" + root + " (expected a node 0 … " + (graph.size() - 1) + ")");
+    SortedMap<Integer, Integer> parents = parents(graph, root);
+    if (parents.size() != graph.size()) {
+      throw Checks.refusal(
+          "root %s reaches %s of n=%s nodes (expected a connected graph; add edges between its %s"
+              + " parts)",
+          root, parents.size(), graph.size(), graph.components().size());
     }
-    List<Edge> edges = breadthFirst(graph, root);
-    if (edges.size() != graph.size() - 1) {
-      throw new IllegalArgumentException(
-          "root "
-              + root
-              + " reaches "
-              + (edges.size() + 1)
-              + " of n="
-              + graph.size()
-              + " nodes (expected a connected graph; add edges between its "
-              + graph.components().size()
-              + " parts)");
-    }
-    return Graph.of(graph.size(), edges);
+    parents.remove(root);
+    return Graph.of(
+        graph.size(),
+        parents.entrySet().stream().map(e -> new Edge(e.getKey(), e.getValue())).toList());
   }
 
-  private static List<Edge> breadthFirst(Graph graph, int root) {
-    boolean[] seen = new boolean[graph.size()];
-    seen[root] = true;
+  /** The parent in that tree of each node that the root reaches. */
+  static SortedMap<Integer, Integer> parents(Graph graph, int root) {
+    int last = graph.size() - 1;
+    Checks.require(root >= 0 && root <= last, "root=%s (expected a node 0 … %s)", root, last);
+    SortedMap<Integer, Integer> parents = new TreeMap<>(Map.of(root, RelayTree.NONE));
     ArrayDeque<Integer> queue = new ArrayDeque<>(List.of(root));
-    List<Edge> edges = new ArrayList<>();
     while (!queue.isEmpty()) {
       int from = queue.remove();
       for (int to : graph.neighbours(from)) {
-        if (!seen[to]) {
-          seen[to] = true;
-          edges.add(new Edge(from, to));
+        if (parents.putIfAbsent(to, from) == null) {
           queue.add(to);
         }
       }
     }
-    return edges;
+    return parents;
   }
 }

@@ -3,6 +3,7 @@ package org.estafette.topology;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /** Graphs determined by their size. */
 final class StandardGraphs {
@@ -33,11 +34,8 @@ final class StandardGraphs {
 
   /** The binary tree with its numbers mirrored: its inner nodes are the other one's leaves. */
   static Graph reversedBinaryTree(int n) {
-    List<Edge> edges = new ArrayList<>();
-    for (Edge e : binaryTree(n).edges()) {
-      edges.add(new Edge(n - 1 - e.a(), n - 1 - e.b()));
-    }
-    return Graph.of(n, edges);
+    List<Edge> edges = binaryTree(n).edges();
+    return Graph.of(n, edges.stream().map(e -> new Edge(n - 1 - e.a(), n - 1 - e.b())).toList());
   }
 
   /** A root with three children, two children for each other inner node, numbered by level. */
@@ -46,11 +44,8 @@ final class StandardGraphs {
   }
 
   private static Graph tree(int n, IntUnaryOperator parent) {
-    List<Edge> edges = new ArrayList<>();
-    for (int k = 1; k < n; k++) {
-      edges.add(new Edge(parent.applyAsInt(k), k));
-    }
-    return Graph.of(n, edges);
+    return Graph.of(
+        n, IntStream.range(1, n).mapToObj(k -> new Edge(parent.applyAsInt(k), k)).toList());
   }
 
   /** A grid that wraps around in both directions; with two rows, up and down are the same edge. */
@@ -82,11 +77,9 @@ final class StandardGraphs {
       }
     }
     if (r < 2 || n % r != 0 || n / r < 2) {
-      throw new IllegalArgumentException(
-          "torus: n="
-              + n
-              + (rows == 0 ? "" : ", rows=" + rows)
-              + " (expected rows × columns = n, both at least 2; use another n, or a ring)");
+      throw Checks.refusal(
+          "torus: n=%s%s (expected rows × columns = n, both at least 2; use another n, or a ring)",
+          n, rows == 0 ? "" : ", rows=" + rows);
     }
     return n / r;
   }
@@ -94,14 +87,9 @@ final class StandardGraphs {
   /** Nodes whose numbers differ in one bit are neighbours. */
   static Graph hypercube(int n) {
     if (Integer.bitCount(n) != 1) {
-      throw new IllegalArgumentException(
-          "hypercube: n="
-              + n
-              + " (expected a power of two; nearest: "
-              + Integer.highestOneBit(n)
-              + " or "
-              + 2L * Integer.highestOneBit(n)
-              + ")");
+      throw Checks.refusal(
+          "hypercube: n=%s (expected a power of two; nearest: %s or %s)",
+          n, Integer.highestOneBit(n), 2L * Integer.highestOneBit(n));
     }
     List<Edge> edges = new ArrayList<>();
     for (int i = 0; i < n; i++) {
@@ -136,12 +124,7 @@ final class StandardGraphs {
 
   /** Neighbours at distance 1, 2, 4, … &lt; n on both sides. */
   static Graph exponential(int n) {
-    int count = n < 2 ? 0 : 32 - Integer.numberOfLeadingZeros(n - 1);
-    int[] offsets = new int[count];
-    for (int k = 0; k < count; k++) {
-      offsets[k] = 1 << k;
-    }
-    return circulant(n, offsets);
+    return circulant(n, IntStream.iterate(1, offset -> offset < n, offset -> 2 * offset).toArray());
   }
 
   private static Graph circulant(int n, int... offsets) {

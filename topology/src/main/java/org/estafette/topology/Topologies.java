@@ -75,18 +75,12 @@ public final class Topologies {
     if (builder == null) {
       List<String> names = new ArrayList<>(KINDS.keySet());
       names.addAll(ALIASES.keySet());
-      throw new IllegalArgumentException(
-          "topology="
-              + kind
-              + " (did you mean "
-              + canonical(NameSuggestion.nearest(canonical(kind), names))
-              + "? expected one of "
-              + String.join(", ", KINDS.keySet())
-              + ")");
+      String nearest = canonical(NameSuggestion.nearest(canonical(kind), names));
+      throw Checks.refusal(
+          "topology=%s (did you mean %s? expected one of %s)",
+          kind, nearest, String.join(", ", KINDS.keySet()));
     }
-    if (n < 1) {
-      throw new IllegalArgumentException("n=" + n + " (expected at least one node)");
-    }
+    Checks.require(n >= 1, "n=%s (expected at least one node)", n);
     return builder.build(n, options);
   }
 }

@@ -26,12 +26,9 @@ public final class TreeRepair {
   public static RelayTree remove(RelayTree tree, int dead) {
     int[] orphans = tree.children(dead);
     if (tree.size() == 1) {
-      throw new IllegalArgumentException(
-          "node "
-              + dead
-              + " is the only node in the tree of generation "
-              + tree.generation()
-              + " (expected at least 2 nodes)");
+      throw Checks.refusal(
+          "node %s is the only node in the tree of generation %s (expected at least 2 nodes)",
+          dead, tree.generation());
     }
     int grandparent = tree.parent(dead);
     Map<Integer, Integer> parents = new TreeMap<>(tree.parents());
@@ -70,14 +67,10 @@ public final class TreeRepair {
    */
   public static RelayTree attach(RelayTree tree, int node, int parent) {
     if (tree.contains(node)) {
-      throw new IllegalArgumentException(
-          "node="
-              + node
-              + " is already in the tree of generation "
-              + tree.generation()
-              + " (expected none of "
-              + Arrays.toString(tree.nodes())
-              + "; remove it first if it rejoined)");
+      throw Checks.refusal(
+          "node=%s is already in the tree of generation %s (expected none of %s; remove it first if"
+              + " it rejoined)",
+          node, tree.generation(), Arrays.toString(tree.nodes()));
     }
     Map<Integer, Integer> parents = new TreeMap<>(tree.parents());
     parents.put(node, parent);

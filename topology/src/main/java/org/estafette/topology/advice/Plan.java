@@ -6,7 +6,6 @@ import org.estafette.topology.MixingMatrix;
 /**
  * The graph-related settings of a run.
  *
- * @param needs the method's requirements
  * @param mixing its weights; used for {@link GraphRequirements.Averaging} only
  */
 public record Plan(GraphRequirements needs, Graph graph, MixingMatrix mixing) {

@@ -1,5 +1,6 @@
 package org.estafette.topology.draw;
 
+import java.util.Arrays;
 import org.estafette.topology.Graph;
 import org.estafette.topology.RelayTree;
 
@@ -148,10 +149,7 @@ public final class NodePositions {
     double[] x = new double[graph.size()];
     double[] y = new double[graph.size()];
     place(tree, tree.root(), 0, x, y);
-    double deepest = 0;
-    for (double depth : y) {
-      deepest = Math.max(deepest, depth);
-    }
+    double deepest = Arrays.stream(y).max().orElseThrow();
     return Positions.scaled(x, y, Math.min(1, 0.13 * deepest));
   }
 

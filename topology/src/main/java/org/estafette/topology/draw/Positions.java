@@ -1,10 +1,10 @@
 package org.estafette.topology.draw;
 
+import java.util.Arrays;
+
 /**
  * Node positions: x to the right and y downwards, both in 0 … 1.
  *
- * @param x of each node
- * @param y of each node
  * @param aspect height of the picture over its width
  */
 public record Positions(double[] x, double[] y, double aspect) {
@@ -16,12 +16,8 @@ public record Positions(double[] x, double[] y, double aspect) {
   }
 
   private static void unit(double[] v) {
-    double low = Double.POSITIVE_INFINITY;
-    double high = Double.NEGATIVE_INFINITY;
-    for (double d : v) {
-      low = Math.min(low, d);
-      high = Math.max(high, d);
-    }
+    double low = Arrays.stream(v).min().orElseThrow();
+    double high = Arrays.stream(v).max().orElseThrow();
     for (int i = 0; i < v.length; i++) {
       v[i] = high - low < 1e-12 ? 0.5 : (v[i] - low) / (high - low);
     }

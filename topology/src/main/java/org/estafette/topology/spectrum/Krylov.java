@@ -1,5 +1,6 @@
 package org.estafette.topology.spectrum;
 
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.hipparchus.util.MathArrays;
 
@@ -36,9 +37,7 @@ final class Krylov {
     // A random start avoids the graph's symmetries; seeded for reproducibility.
     SplittableRandom random = new SplittableRandom(0x5EED);
     double[] start = new double[dimension];
-    for (int i = 0; i < dimension; i++) {
-      start[i] = random.nextDouble() - 0.5;
-    }
+    Arrays.setAll(start, _ -> random.nextDouble() - 0.5);
     MathArrays.scaleInPlace(1 / norm(start), start);
     basis[0] = start;
     double before = Double.NaN;
@@ -119,13 +118,7 @@ final class Krylov {
   }
 
   private static double largestEntry(double[][] a) {
-    double largest = 0;
-    for (double[] row : a) {
-      for (double v : row) {
-        largest = Math.max(largest, Math.abs(v));
-      }
-    }
-    return largest;
+    return Arrays.stream(a).flatMapToDouble(Arrays::stream).map(Math::abs).max().orElse(0);
   }
 
   private static double[][] squared(double[][] a) {
