@@ -2,7 +2,6 @@ package org.estafette.algorithm.random;
 
 import org.apiguardian.api.API;
 import org.estafette.kernel.SplitMix64;
-import org.estafette.notice.Require;
 
 /**
  * Counter-based random numbers: every method is a pure function of its arguments and allocates
@@ -30,11 +29,7 @@ public final class CounterRandom {
     return key(key(key(parent, a), b), c);
   }
 
-  /**
-   * A key made of a name, the same on every machine and in every release.
-   *
-   * @param name any text
-   */
+  /** A key made of a name, the same on every machine and in every release. */
   public static long key(CharSequence name) {
     long hash = 0xCBF29CE484222325L; // FNV-1a over UTF-16 units, spread at the end
     for (int i = 0; i < name.length(); i++) {
@@ -59,7 +54,9 @@ public final class CounterRandom {
    * @throws IllegalArgumentException if {@code bound} is below 1
    */
   public static long below(long key, long counter, long bound) {
-    Require.argument(bound >= 1, "bound=%s (expected >= 1)", bound);
+    if (bound < 1) {
+      throw new IllegalArgumentException("bound=" + bound + " (expected >= 1)");
+    }
     return Math.unsignedMultiplyHigh(bits(key, counter), bound);
   }
 

@@ -1,7 +1,5 @@
 package org.estafette.algorithm.random;
 
-import org.estafette.notice.Require;
-
 /**
  * Shuffles that are never stored: element i of a random permutation of 0 … n − 1, computed on its
  * own. A dataset goes through its samples in a new order every epoch, without memory and from any
@@ -22,7 +20,9 @@ public final class Permutations {
    * @throws IllegalArgumentException if an argument is out of range
    */
   public static long at(long key, long n, long index) {
-    Require.argument(n >= 1 && n <= 1L << 60, "n=%s (expected 1 ... 2^60)", n);
+    if (n < 1 || n > 1L << 60) {
+      throw new IllegalArgumentException("n=" + n + " (expected 1 ... 2^60)");
+    }
     if (index < 0 || index >= n) {
       throw new IllegalArgumentException("index=" + index + " (expected 0 ... " + (n - 1) + ")");
     }
