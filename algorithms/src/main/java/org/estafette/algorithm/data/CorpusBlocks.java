@@ -15,7 +15,6 @@ public interface CorpusBlocks {
    * @param heldOut its validation tokens, which come with the first block; 0 if it has none
    * @param heldOutBytes their size as text
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
   record Source(String name, long[] tokens, boolean counted, long heldOut, long heldOutBytes) {}
 
   /** In the order of the run's paths. */

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param seed seeds all random choices
  * @param partition how the data is assigned to the shards: {@code data.partition}
  * @param values of the options that {@link DatasetProvider#methodInfo} declares
- * @param progress receives reading progress
  * @param notices receives notices for the user, one sentence each
  * @param measuring whether the data is only for evaluation, so that all of it is validation data
  * @param folder where a dataset may keep files between runs; run folders are in it, too

@@ -14,13 +14,11 @@ final class DirichletAssignment {
   static int[] splitSources(Partition.Items items, int shards, double alpha, long seed) {
     int[] shardOf = new int[items.count()];
     double[] parts = new double[shards];
+    long[] totals = ShardAssigner.totals(items.weights(), items.sources(), items.sourceCount());
     for (int source = 0; source < items.sourceCount(); source++) {
       RandomStream random = CounterRandom.stream(CounterRandom.key(seed, source));
       random.nextDirichlet(alpha, parts);
-      long total = 0;
-      for (int i = 0; i < items.count(); i++) {
-        total += items.sources()[i] == source ? items.weights()[i] : 0;
-      }
+      long total = totals[source];
       int shard = 0;
       double end = parts[0] * total;
       double assigned = 0;

@@ -11,7 +11,6 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param key decides on which side of the validation split the document lies, and in which shard.
  *     Must be the same on every node, or one node trains on another's validation data
  */
-@SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record Document(String source, String name, byte[] bytes, long key) {
   /** A document whose key depends on its source and name, which must be the same on every node. */
   public Document(String source, String name, byte[] bytes) {

@@ -137,13 +137,12 @@ public final class ExampleDataset
   private void fillShards(int[] shardOf) {
     List<Example> training = examples.training();
     long[] weights = weights();
-    int count = shardOf.length;
-    for (int s = 0; s < shards.length; s++) {
-      int shard = s;
-      int[] own = IntStream.range(0, count).filter(sample -> shardOf[sample] == shard).toArray();
+    for (int shard = 0; shard < shards.length; shard++) {
+      int[] own = ShardAssigner.itemsOf(shardOf, shard).toArray();
       long seed = CounterRandom.key(request.seed(), shard);
-      shards[s] = new PackedShard(training, sides, own, limit, request.batching().order(), seed);
-      shardTokens[s] = Arrays.stream(own).mapToLong(sample -> weights[sample]).sum();
+      shards[shard] =
+          new PackedShard(training, sides, own, limit, request.batching().order(), seed);
+      shardTokens[shard] = Arrays.stream(own).mapToLong(sample -> weights[sample]).sum();
     }
   }
 

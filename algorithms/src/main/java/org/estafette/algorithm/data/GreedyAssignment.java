@@ -27,10 +27,7 @@ final class GreedyAssignment {
 
   static int[] bySource(Partition.Items items, int shards) {
     int[] shardOf = new int[items.count()];
-    long[] sizes = new long[items.sourceCount()];
-    for (int i = 0; i < items.count(); i++) {
-      sizes[items.sources()[i]] += items.weights()[i];
-    }
+    long[] sizes = ShardAssigner.totals(items.weights(), items.sources(), items.sourceCount());
     int[] largestFirst =
         IntStream.range(0, items.sourceCount())
             .boxed()

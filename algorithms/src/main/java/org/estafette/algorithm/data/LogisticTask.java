@@ -17,7 +17,6 @@ import org.estafette.notice.Require;
  * identical.
  *
  * @param width features of a row, D
- * @param groups groups of rows
  * @param sharpness approximate norm of w; larger means less label noise
  * @param heterogeneity how much groups differ; 0 for not at all
  * @param rows training rows, equally many of each group

@@ -18,12 +18,10 @@ import org.estafette.notice.Require;
  * number of rows, and class c has clusters c·clusters … c·clusters + clusters − 1.
  *
  * @param width features of a row, D
- * @param classes classes
  * @param clusters clusters of each class
  * @param radius norm of a cluster's centre
  * @param noise standard deviation of the noise
  * @param rows training rows; rounded down to a multiple of the number of clusters
- * @param validationRows validation rows
  * @param validation where these come from
  * @param dataSeed decides centres, noise and partitioning, independently of the run's seed
  */

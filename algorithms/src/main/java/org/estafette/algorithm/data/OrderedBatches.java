@@ -20,7 +20,8 @@ public final class OrderedBatches implements CountedEpochs {
     this.arrangements = new DataOrder.Arrangement[data.shards()];
     for (int shard = 0; shard < arrangements.length; shard++) {
       arrangements[shard] =
-          CheckedArrangement.of(order, new ShardSamples(shard), CounterRandom.key(seed, shard));
+          CheckedArrangement.of(
+              order, new ShardSamples(data, shard, sampleTokens), CounterRandom.key(seed, shard));
     }
   }
 
@@ -49,12 +50,8 @@ public final class OrderedBatches implements CountedEpochs {
     return steps * batchSize * sampleTokens;
   }
 
-  private final class ShardSamples implements DataOrder.Samples {
-    private final int shard;
-
-    ShardSamples(int shard) {
-      this.shard = shard;
-    }
+  private record ShardSamples(IndexedDataset data, int shard, int sampleTokens)
+      implements DataOrder.Samples {
 
     @Override
     public long count() {

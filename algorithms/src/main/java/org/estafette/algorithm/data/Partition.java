@@ -20,10 +20,8 @@ public interface Partition {
    *
    * @param weights size of each item: its tokens, or 1 for a row or an image
    * @param sources source of each item, 0 … sourceCount − 1
-   * @param sourceCount number of sources
    * @param order all items, in a random order that depends only on the data and the seed
    */
-  @SuppressWarnings("ArrayRecordComponent") // One entry per row of a dataset; never compared.
   record Items(long[] weights, int[] sources, int sourceCount, int[] order) {
     public int count() {
       return weights.length;

@@ -4,19 +4,7 @@ import com.google.auto.service.AutoService;
 import org.estafette.algorithm.method.MethodInfo;
 
 /** Data that the user's own processes read; only the number of shards is known. */
-final class ProcessData implements Dataset {
-  private final int shards;
-  private final int sequenceLength;
-
-  private ProcessData(int shards, int sequenceLength) {
-    this.shards = shards;
-    this.sequenceLength = sequenceLength;
-  }
-
-  @Override
-  public int shards() {
-    return shards;
-  }
+record ProcessData(int shards, int sequenceLength) implements Dataset {
 
   /** Equal shards. */
   @Override

@@ -8,7 +8,6 @@ public interface ReadProgress {
   /**
    * @param bytes bytes of text so far
    * @param expected upper bound on the total bytes
-   * @param documents documents so far
    */
   void on(long bytes, long expected, int documents);
 }

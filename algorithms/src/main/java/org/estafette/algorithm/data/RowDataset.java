@@ -12,14 +12,15 @@ import org.estafette.notice.Texts;
  * <p>Filling a batch allocates nothing.
  */
 @API(status = API.Status.STABLE)
-public final class RowDataset implements CountedValidation, IndexedDataset {
+public class RowDataset implements CountedValidation, IndexedDataset {
   private final RowTable training;
   private final RowTable validation;
   private final int validationRows;
   private final RowShards shards;
 
   @API(status = API.Status.INTERNAL)
-  public RowDataset(RowTable training, RowTable validation, int validationRows, RowShards shards) {
+  protected RowDataset(
+      RowTable training, RowTable validation, int validationRows, RowShards shards) {
     this.training = training;
     this.validation = validation;
     this.validationRows = validationRows;
@@ -29,7 +30,6 @@ public final class RowDataset implements CountedValidation, IndexedDataset {
   /**
    * Assigns rows to shards.
    *
-   * @param training rows to train on
    * @param validation validation rows; may be the training rows themselves
    * @param validationRows how many of them are used
    * @param partitionSeed decides which shard gets which row

@@ -1,9 +1,9 @@
 package org.estafette.algorithm.data;
 
 import java.util.Arrays;
-import java.util.stream.IntStream;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
+import org.estafette.notice.Require;
 
 /** The rows of each shard and their order, which is reshuffled for every epoch. */
 public final class RowShards {
@@ -32,10 +32,8 @@ public final class RowShards {
     long[] weights = new long[rows];
     long[] hashes = new long[rows];
     long key = CounterRandom.key(PARTITION_KEY, partitionSeed);
-    for (int row = 0; row < rows; row++) {
-      weights[row] = 1;
-      hashes[row] = CounterRandom.bits(key, row);
-    }
+    Arrays.fill(weights, 1);
+    Arrays.setAll(hashes, row -> CounterRandom.bits(key, row));
     int count = Arrays.stream(sources).max().orElse(-1) + 1;
     int[] shardOf =
         ShardAssigner.assign(partition, weights, hashes, sources, count, shards, 1, partitionSeed);
@@ -50,20 +48,14 @@ public final class RowShards {
   public static RowShards bySource(int[] sources, long seed) {
     RowShards shards = of(sources, Arrays.stream(sources).max().orElse(0) + 1, seed);
     for (int shard = 0; shard < shards.count(); shard++) {
-      if (shards.size(shard) == 0) {
-        throw new IllegalArgumentException("source " + shard + " has no rows (expected some)");
-      }
+      Require.argument(shards.size(shard) > 0, "source %s has no rows (expected some)", shard);
     }
     return shards;
   }
 
   private static RowShards of(int[] shardOf, int shards, long seed) {
-    int rows = shardOf.length;
     int[][] own = new int[shards][];
-    for (int s = 0; s < shards; s++) {
-      int shard = s;
-      own[s] = IntStream.range(0, rows).filter(row -> shardOf[row] == shard).toArray();
-    }
+    Arrays.setAll(own, shard -> ShardAssigner.itemsOf(shardOf, shard).toArray());
     return new RowShards(own, seed);
   }
 

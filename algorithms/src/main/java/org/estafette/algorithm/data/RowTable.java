@@ -14,7 +14,6 @@ import org.estafette.notice.Texts;
  * @param sources a source for each row, from 0: for most tasks the class
  */
 @API(status = API.Status.STABLE)
-@SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record RowTable(int width, float[] features, int[] labels, int[] sources) {
   /**
    * @throws IllegalArgumentException if the lengths do not fit

@@ -69,7 +69,8 @@ public final class SampleBatches implements BatchSource {
     return kept;
   }
 
-  private static void copyRows(Batch source, int from, Batch target, int to, int rows) {
+  /** Copies consecutive rows or sequences between batches of the same form. */
+  public static void copyRows(Batch source, int from, Batch target, int to, int rows) {
     if (source instanceof Batch.Tokens tokens) {
       Batch.Tokens into = WindowDataset.tokensOf(target, tokens.length());
       int n = tokens.length();

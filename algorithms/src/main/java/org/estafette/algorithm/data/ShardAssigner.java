@@ -7,17 +7,7 @@ import org.estafette.notice.Texts;
 
 /** Applies a {@link Partition} to weighted items, and makes sure that no shard is too small. */
 final class ShardAssigner {
-  private final long[] weights;
-  private final int[] order;
-  private final int shards;
-  private final int[] shardOf;
-
-  private ShardAssigner(Partition.Items items, int shards, int[] shardOf) {
-    this.weights = items.weights();
-    this.order = items.order();
-    this.shards = shards;
-    this.shardOf = shardOf;
-  }
+  private ShardAssigner() {}
 
   /**
    * @param weights weight of each item
@@ -46,8 +36,22 @@ final class ShardAssigner {
     Partition.Items items = new Partition.Items(weights, sources, sourceCount, order);
     int[] shardOf = partition.assign(items, shards, seed);
     check(partition, shardOf, items.count(), shards);
-    new ShardAssigner(items, shards, shardOf).fillUp(minimum);
+    fillUp(items, shardOf, shards, minimum);
     return shardOf;
+  }
+
+  /** The items of a shard, in ascending order. */
+  static IntStream itemsOf(int[] shardOf, int shard) {
+    return IntStream.range(0, shardOf.length).filter(item -> shardOf[item] == shard);
+  }
+
+  /** The weight of each group of items, such as a shard or a source. */
+  static long[] totals(long[] weights, int[] groupOf, int groups) {
+    long[] totals = new long[groups];
+    for (int i = 0; i < weights.length; i++) {
+      totals[groupOf[i]] += weights[i];
+    }
+    return totals;
   }
 
   /** The partition may be a user's. */
@@ -64,18 +68,16 @@ final class ShardAssigner {
   }
 
   /** Moves items from the heaviest shard to those below the minimum. */
-  private void fillUp(long minimum) {
-    long[] loads = new long[shards];
-    for (int i = 0; i < weights.length; i++) {
-      loads[shardOf[i]] += weights[i];
-    }
+  private static void fillUp(Partition.Items items, int[] shardOf, int shards, long minimum) {
+    long[] weights = items.weights();
+    long[] loads = totals(weights, shardOf, shards);
     for (int shard = 0; shard < shards; shard++) {
       while (loads[shard] < minimum) {
         int heaviest = 0;
         for (int s = 1; s < shards; s++) {
           heaviest = loads[s] > loads[heaviest] ? s : heaviest;
         }
-        int item = spare(heaviest, loads[heaviest] - minimum);
+        int item = spare(items, shardOf, heaviest, loads[heaviest] - minimum);
         if (item < 0 || heaviest == shard) {
           throw new IllegalArgumentException(
               Texts.format(
@@ -91,10 +93,10 @@ final class ShardAssigner {
   }
 
   /** The last assigned item of a shard that weighs at most {@code limit}; −1 if there is none. */
-  private int spare(int shard, long limit) {
-    for (int i = order.length - 1; i >= 0; i--) {
-      int item = order[i];
-      if (shardOf[item] == shard && weights[item] > 0 && weights[item] <= limit) {
+  private static int spare(Partition.Items items, int[] shardOf, int shard, long limit) {
+    for (int i = items.count() - 1; i >= 0; i--) {
+      int item = items.order()[i];
+      if (shardOf[item] == shard && items.weights()[item] > 0 && items.weights()[item] <= limit) {
         return item;
       }
     }

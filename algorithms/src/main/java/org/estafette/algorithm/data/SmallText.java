@@ -2,7 +2,6 @@ package org.estafette.algorithm.data;
 
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.estafette.notice.Require;
 
 /**
@@ -13,33 +12,39 @@ final class SmallText {
   private SmallText() {}
 
   /**
-   * Assigns pieces to shards.
+   * Assigns pieces to shards; see {@link ShardAssigner#assign} for the arrays.
    *
-   * @param weights tokens of each piece
    * @param balanced whether to avoid iid shards of very different sizes, not only empty ones
-   * @param assignment gives the shard of each piece, or throws if a shard would be too small
    * @return the shard of each piece; empty if the text is to be cut into equal parts
    * @throws IllegalArgumentException if not even equal parts hold a sequence each
    */
   static Optional<int[]> assign(
-      long[] weights, TextOptions options, boolean balanced, Supplier<int[]> assignment) {
+      long[] weights,
+      long[] hashes,
+      int[] sources,
+      int sourceCount,
+      TextOptions options,
+      boolean balanced) {
     long total = Arrays.stream(weights).sum();
     require(total, options);
-    if (!(options.partition() instanceof Partition.Iid)) {
-      return Optional.of(assignment.get());
-    }
+    Partition partition = options.partition();
+    int shards = options.shards();
+    int minimum = options.sequenceLength() + 1;
+    boolean iid = partition instanceof Partition.Iid;
     int[] shardOf;
     try {
-      shardOf = assignment.get();
+      shardOf =
+          ShardAssigner.assign(
+              partition, weights, hashes, sources, sourceCount, shards, minimum, options.seed());
     } catch (IllegalArgumentException tooFewPieces) {
+      if (!iid) {
+        throw tooFewPieces;
+      }
       return Optional.empty();
     }
-    long[] sizes = new long[options.shards()];
-    for (int i = 0; i < weights.length; i++) {
-      sizes[shardOf[i]] += weights[i];
-    }
+    long[] sizes = ShardAssigner.totals(weights, shardOf, shards);
     boolean uneven = Arrays.stream(sizes).anyMatch(size -> size < 0.75 * total / sizes.length);
-    return balanced && uneven ? Optional.empty() : Optional.of(shardOf);
+    return iid && balanced && uneven ? Optional.empty() : Optional.of(shardOf);
   }
 
   /** Where a shard's part begins; for {@code shard = shards}, where the text ends. */

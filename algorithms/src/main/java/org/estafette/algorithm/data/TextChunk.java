@@ -6,7 +6,6 @@ import org.estafette.notice.Texts;
 /**
  * A part of a document: the unit that is assigned to a shard.
  *
- * @param from first byte
  * @param to one past the last byte
  * @param last whether the document ends here
  */

@@ -117,16 +117,6 @@ public final class TextDataset extends WindowDataset {
   }
 
   @Override
-  void copyTraining(int shard, long start, Batch.Tokens into, int row) {
-    copy(shards[shard], (int) start, into, row);
-  }
-
-  @Override
-  void copyValidation(long start, Batch.Tokens into, int row) {
-    copy(validation, (int) start, into, row);
-  }
-
-  @Override
   public String toString() {
     return Texts.format(
         "%,d training tokens in %d %s, %,d validation tokens (bytes)",
@@ -134,19 +124,6 @@ public final class TextDataset extends WindowDataset {
         shards.length,
         shards.length == 1 ? "shard" : "shards",
         validation.length);
-  }
-
-  private static void copy(byte[] text, int start, Batch.Tokens into, int row) {
-    int length = into.length();
-    int to = row * length;
-    int[] inputs = into.inputs();
-    int[] targets = into.targets();
-    int token = text[start] & 0xFF;
-    for (int i = 0; i < length; i++) {
-      inputs[to + i] = token;
-      token = text[start + i + 1] & 0xFF;
-      targets[to + i] = token;
-    }
   }
 
   private static int trainingEnd(Document document, TextSplit split, double fraction) {
@@ -175,30 +152,11 @@ public final class TextDataset extends WindowDataset {
       String source = piece.document().source();
       sources[i] = sourceIds.computeIfAbsent(source, s -> sourceIds.size());
     }
-    return SmallText.assign(
-        weights,
-        options,
-        balanced,
-        () ->
-            ShardAssigner.assign(
-                options.partition(),
-                weights,
-                hashes,
-                sources,
-                sourceIds.size(),
-                options.shards(),
-                options.sequenceLength() + 1,
-                options.seed()));
+    return SmallText.assign(weights, hashes, sources, sourceIds.size(), options, balanced);
   }
 
   private static List<TextChunk> assigned(List<TextChunk> pieces, int[] shardOf, int shard) {
-    List<TextChunk> own = new ArrayList<>();
-    for (int i = 0; i < shardOf.length; i++) {
-      if (shardOf[i] == shard) {
-        own.add(pieces.get(i));
-      }
-    }
-    return own;
+    return ShardAssigner.itemsOf(shardOf, shard).mapToObj(pieces::get).toList();
   }
 
   private static List<TextChunk> equalPart(List<TextChunk> pieces, int shard, int shards) {

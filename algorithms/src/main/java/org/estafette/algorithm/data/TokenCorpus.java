@@ -9,13 +9,11 @@ import java.util.List;
  * @param blocks where each block of the training text begins, in ascending order; the first at 0
  * @param keys a hash of each block's content, by which it is assigned
  * @param sourceOf source of each block, an index of {@code sources}
- * @param sources names of the sources
  * @param validation text that is kept for validation
  * @param validationBytes its size as text in UTF-8
  * @param pieces the files that the tokens come from; empty if they are not known
  * @param digest see {@link TracedData#contentDigest}
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared; there may be millions of blocks
 public record TokenCorpus(
     TokenArray training,
     long[] blocks,

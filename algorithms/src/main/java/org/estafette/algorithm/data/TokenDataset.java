@@ -1,6 +1,5 @@
 package org.estafette.algorithm.data;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -23,21 +22,17 @@ public final class TokenDataset extends WindowDataset implements TracedData {
   private final boolean inPasses;
 
   private TokenDataset(
-      TokenCorpus corpus, Tokenizer tokenizer, int length, long seed, Shard[] shards) {
+      TokenCorpus corpus,
+      Tokenizer tokenizer,
+      int length,
+      long seed,
+      Shard[] shards,
+      boolean inPasses) {
     super(length, seed);
     this.corpus = corpus;
     this.tokenizer = tokenizer;
     this.shards = shards;
-    this.inPasses = false;
-  }
-
-  /** The same text, whose steps go through it in passes. */
-  private TokenDataset(TokenDataset drawn) {
-    super(drawn);
-    this.corpus = drawn.corpus;
-    this.tokenizer = drawn.tokenizer;
-    this.shards = drawn.shards;
-    this.inPasses = true;
+    this.inPasses = inPasses;
   }
 
   /**
@@ -46,7 +41,6 @@ public final class TokenDataset extends WindowDataset implements TracedData {
    * @param from where each begins in the training text
    * @param at where each begins in the shard, and the shard's end
    */
-  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Shard(long[] from, long[] at) {
     long length() {
       return at[from.length];
@@ -60,26 +54,30 @@ public final class TokenDataset extends WindowDataset implements TracedData {
    * @throws IllegalArgumentException if there is too little text
    */
   public static TokenDataset of(TokenCorpus corpus, Tokenizer tokenizer, TextOptions options) {
-    return partition(corpus, tokenizer, options, false);
+    return partition(corpus, tokenizer, options, false, false);
   }
 
   /** As {@link #of}, but iid shards are about equally large even if the text has few pieces. */
   public static TokenDataset balanced(
       TokenCorpus corpus, Tokenizer tokenizer, TextOptions options) {
-    return partition(corpus, tokenizer, options, true);
+    return partition(corpus, tokenizer, options, true, false);
   }
 
   /** As {@link #balanced}, but steps take each window of a shard once before any is repeated. */
   public static TokenDataset inPasses(
       TokenCorpus corpus, Tokenizer tokenizer, TextOptions options) {
-    return new TokenDataset(balanced(corpus, tokenizer, options));
+    return partition(corpus, tokenizer, options, true, true);
   }
 
   private static TokenDataset partition(
-      TokenCorpus corpus, Tokenizer tokenizer, TextOptions options, boolean balanced) {
-    int minimum = options.sequenceLength() + 1;
+      TokenCorpus corpus,
+      Tokenizer tokenizer,
+      TextOptions options,
+      boolean balanced,
+      boolean inPasses) {
+    int length = options.sequenceLength();
     long wanted = corpus.training().length() / ((long) options.shards() * PIECES_PER_SHARD);
-    int[] pieces = pieces(corpus, Math.max(wanted, 4L * minimum));
+    int[] pieces = pieces(corpus, Math.max(wanted, 4L * (length + 1)));
     long[] weights = new long[pieces.length];
     long[] hashes = new long[pieces.length];
     int[] sources = new int[pieces.length];
@@ -89,20 +87,7 @@ public final class TokenDataset extends WindowDataset implements TracedData {
       sources[i] = corpus.sourceOf()[pieces[i]];
     }
     Optional<int[]> shardOf =
-        SmallText.assign(
-            weights,
-            options,
-            balanced,
-            () ->
-                ShardAssigner.assign(
-                    options.partition(),
-                    weights,
-                    hashes,
-                    sources,
-                    corpus.sources().size(),
-                    options.shards(),
-                    minimum,
-                    options.seed()));
+        SmallText.assign(weights, hashes, sources, corpus.sources().size(), options, balanced);
     requireValidation(corpus.validation().length());
     Shard[] shards = new Shard[options.shards()];
     for (int shard = 0; shard < shards.length; shard++) {
@@ -111,7 +96,7 @@ public final class TokenDataset extends WindowDataset implements TracedData {
               ? shard(corpus, pieces, weights, shardOf.get(), shard)
               : equalPart(corpus.training().length(), shard, shards.length);
     }
-    return new TokenDataset(corpus, tokenizer, options.sequenceLength(), options.seed(), shards);
+    return new TokenDataset(corpus, tokenizer, length, options.seed(), shards, inPasses);
   }
 
   /**
@@ -123,7 +108,7 @@ public final class TokenDataset extends WindowDataset implements TracedData {
       TokenCorpus corpus, Tokenizer tokenizer, int sequenceLength) {
     requireValidation(corpus.validation().length());
     Shard none = new Shard(new long[0], new long[1]);
-    return new TokenDataset(corpus, tokenizer, sequenceLength, 0, new Shard[] {none});
+    return new TokenDataset(corpus, tokenizer, sequenceLength, 0, new Shard[] {none}, false);
   }
 
   /**
@@ -152,17 +137,12 @@ public final class TokenDataset extends WindowDataset implements TracedData {
 
   private static Shard shard(
       TokenCorpus corpus, int[] pieces, long[] weights, int[] shardOf, int shard) {
-    List<Integer> own = new ArrayList<>();
-    for (int i = 0; i < shardOf.length; i++) {
-      if (shardOf[i] == shard) {
-        own.add(i);
-      }
-    }
-    long[] from = new long[own.size()];
-    long[] at = new long[own.size() + 1];
+    int[] own = ShardAssigner.itemsOf(shardOf, shard).toArray();
+    long[] from = new long[own.length];
+    long[] at = new long[own.length + 1];
     for (int i = 0; i < from.length; i++) {
-      from[i] = corpus.blocks()[pieces[own.get(i)]];
-      at[i + 1] = at[i] + weights[own.get(i)];
+      from[i] = corpus.blocks()[pieces[own[i]]];
+      at[i + 1] = at[i] + weights[own[i]];
     }
     return new Shard(from, at);
   }
@@ -239,21 +219,6 @@ public final class TokenDataset extends WindowDataset implements TracedData {
     check(into, at, count);
   }
 
-  /** A window may span consecutive pieces. */
-  @Override
-  void copyTraining(int shard, long start, Batch.Tokens into, int row) {
-    int to = row * into.length();
-    readTraining(shard, start, into.length(), into.inputs(), to);
-    readTraining(shard, start + 1, into.length(), into.targets(), to);
-  }
-
-  @Override
-  void copyValidation(long start, Batch.Tokens into, int row) {
-    int to = row * into.length();
-    readValidation(start, into.length(), into.inputs(), to);
-    readValidation(start + 1, into.length(), into.targets(), to);
-  }
-
   @Override
   public String toString() {
     return Texts.format(
@@ -268,6 +233,7 @@ public final class TokenDataset extends WindowDataset implements TracedData {
         tokenizer);
   }
 
+  /** A window may span consecutive pieces. */
   private void copy(Shard shard, long start, int length, int[] into, int to) {
     int found = Arrays.binarySearch(shard.at(), start);
     int piece = found >= 0 ? found : -found - 2;

@@ -43,9 +43,16 @@ abstract class WindowDataset implements CountedValidation, IndexedDataset {
 
   abstract void readValidation(long from, int count, int[] into, int at);
 
-  abstract void copyTraining(int shard, long start, Batch.Tokens into, int row);
+  /** Copies the window that begins at a token of a shard into a row. */
+  void copyTraining(int shard, long start, Batch.Tokens into, int row) {
+    readWindow(shard, start, into.length(), into, row * into.length());
+  }
 
-  abstract void copyValidation(long start, Batch.Tokens into, int row);
+  void copyValidation(long start, Batch.Tokens into, int row) {
+    int at = row * into.length();
+    readValidation(start, into.length(), into.inputs(), at);
+    readValidation(start + 1, into.length(), into.targets(), at);
+  }
 
   @Override
   public final Batch newBatch(int size) {

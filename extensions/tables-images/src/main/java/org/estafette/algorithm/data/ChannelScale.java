@@ -1,7 +1,7 @@
 package org.estafette.algorithm.data;
 
 import java.util.List;
-import org.estafette.notice.Texts;
+import org.estafette.notice.Require;
 
 /**
  * Normalizes pixel bytes: (byte/255 − mean)/deviation, channel by channel.
@@ -18,12 +18,11 @@ public record ChannelScale(List<Double> means, List<Double> deviations) {
   public ChannelScale {
     means = List.copyOf(means);
     deviations = List.copyOf(deviations);
-    if (means.size() != deviations.size() || deviations.stream().anyMatch(d -> !(d > 0))) {
-      throw new IllegalArgumentException(
-          Texts.format(
-              "means=%s, deviations=%s (expected equal lengths, deviations > 0)",
-              means, deviations));
-    }
+    Require.argument(
+        means.size() == deviations.size() && deviations.stream().allMatch(d -> d > 0),
+        "means=%s, deviations=%s (expected equal lengths, deviations > 0)",
+        means,
+        deviations);
   }
 
   /** A lookup table with the 256 normalized values of each channel. */

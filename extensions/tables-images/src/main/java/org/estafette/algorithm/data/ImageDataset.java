@@ -45,8 +45,6 @@ public final class ImageDataset implements Images, CountedValidation, IndexedDat
   /**
    * Assigns images to shards by their classes.
    *
-   * @param validation validation images
-   * @param classes number of classes
    * @param partitionSeed decides which shard gets which image
    * @param seed decides the order of the batches and the augmentation
    * @throws IllegalArgumentException if a shard would be empty, the tables differ in image size or

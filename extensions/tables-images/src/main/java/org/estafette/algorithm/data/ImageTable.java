@@ -7,7 +7,6 @@ import org.estafette.notice.Texts;
  * Images as bytes, 0 … 255, each with a class: a quarter of the memory that floats would take. The
  * arrays are neither copied nor modified.
  *
- * @param form size of each image
  * @param pixels the images in sequence, each laid out as {@link ImageForm} describes
  * @param labels a class for each image, from 0
  */

@@ -104,8 +104,7 @@ public final class ConvNet implements Classifier, InputGradients {
     device.fill(gradient, 0);
     double loss = 0;
     for (int from = 0; from < rows.size(); from += plan.images()) {
-      ConvNetPlan.Shapes s = plan.shapes(Math.min(plan.images(), rows.size() - from));
-      forward(rows, from, s, p, at);
+      ConvNetPlan.Shapes s = forward(rows, from, p, at);
       loss +=
           device.crossEntropyBackward(
               at.logits, at.targets, s.images(), config.classes(), 1f / rows.size());
@@ -134,23 +133,23 @@ public final class ConvNet implements Classifier, InputGradients {
     double loss = 0;
     int correct = 0;
     for (int from = 0; from < rows.size(); from += plan.images()) {
-      ConvNetPlan.Shapes s = plan.shapes(Math.min(plan.images(), rows.size() - from));
-      forward(rows, from, s, p, at);
+      ConvNetPlan.Shapes s = forward(rows, from, p, at);
       correct += accuracy.count(device, at.logits, rows.labels(), from, s.images(), classes);
       loss += device.crossEntropy(at.logits, at.targets, s.images(), classes);
     }
     return new Score(loss / rows.size(), (double) correct / rows.size());
   }
 
-  private void forward(
-      Batch.Rows rows, int from, ConvNetPlan.Shapes s, Tensors p, ConvNetActivations at) {
+  /** Computes as many images from that one on as a pass takes, and returns their shapes. */
+  private ConvNetPlan.Shapes forward(Batch.Rows rows, int from, Tensors p, ConvNetActivations at) {
+    ConvNetPlan.Shapes s = plan.shapes(Math.min(plan.images(), rows.size() - from));
     int n = s.images();
     device.upload(rows.features(), from * rows.width(), n * rows.width(), at.input);
     device.upload(rows.labels(), from, n, at.targets);
     int last = config.blocks() - 1;
     for (int i = 0; i <= last; i++) {
-      ConvolutionShape conv = s.convolution(i);
-      GroupShape group = s.group(i);
+      ConvolutionShape conv = s.convolutions()[i];
+      GroupShape group = s.groups()[i];
       ops.convolution(at.conv[i], at.in(i), p.conv[i], at.scratch, conv);
       ops.groupNorm(at.norm[i], at.mean[i], at.rstd[i], at.conv[i], p.gamma[i], p.beta[i], group);
       ops.relu(at.norm[i], group.size());
@@ -164,6 +163,7 @@ public final class ConvNet implements Classifier, InputGradients {
     int classes = config.classes();
     device.multiply(false, true, n, classes, width, at.pooled[last], p.head, false, at.logits);
     device.addBias(at.logits, p.bias, n, classes);
+    return s;
   }
 
   /** Starts from the gradient of the logits, which is stored in place of the logits. */
@@ -188,8 +188,8 @@ public final class ConvNet implements Classifier, InputGradients {
     int n = s.images();
     int last = config.blocks() - 1;
     for (int i = last; i >= 0; i--) {
-      ConvolutionShape conv = s.convolution(i);
-      GroupShape group = s.group(i);
+      ConvolutionShape conv = s.convolutions()[i];
+      GroupShape group = s.groups()[i];
       DeviceVector d = at.dNorm;
       if (i < last) {
         ops.maxPoolBackward(d, at.dPooled[i], at.pooled[i], at.norm[i], plan.windows[i], n);
@@ -244,8 +244,7 @@ public final class ConvNet implements Classifier, InputGradients {
     Batch.Rows rows = check(batch);
     ConvNetActivations at = workspace.get();
     for (int from = 0; from < rows.size(); from += plan.images()) {
-      ConvNetPlan.Shapes s = plan.shapes(Math.min(plan.images(), rows.size() - from));
-      forward(rows, from, s, parameters(parameters), at);
+      ConvNetPlan.Shapes s = forward(rows, from, parameters(parameters), at);
       reader.read(from, s.images(), at.pooled[config.blocks() - 1], at.logits);
     }
   }
@@ -260,8 +259,7 @@ public final class ConvNet implements Classifier, InputGradients {
     int last = config.blocks() - 1;
     double loss = 0;
     for (int from = 0; from < rows.size(); from += plan.images()) {
-      ConvNetPlan.Shapes s = plan.shapes(Math.min(plan.images(), rows.size() - from));
-      forward(rows, from, s, p, at);
+      ConvNetPlan.Shapes s = forward(rows, from, p, at);
       loss += head.backward(from, s.images(), at.pooled[last], at.logits, at.targets);
       backwardThroughHead(s.images(), p, g, at);
       head.addFeatureGradient(from, s.images(), at.dPooled[last]);
@@ -297,8 +295,7 @@ public final class ConvNet implements Classifier, InputGradients {
       pixels = new float[plan.images() * rows.width()];
     }
     for (int from = 0; from < rows.size(); from += plan.images()) {
-      ConvNetPlan.Shapes s = plan.shapes(Math.min(plan.images(), rows.size() - from));
-      forward(rows, from, s, p, at);
+      ConvNetPlan.Shapes s = forward(rows, from, p, at);
       device.crossEntropyBackward(at.logits, at.targets, s.images(), config.classes(), 1);
       backwardThroughHead(s.images(), p, null, at);
       backward(s, p, null, at);
@@ -312,8 +309,7 @@ public final class ConvNet implements Classifier, InputGradients {
     check(rows);
     ConvNetActivations at = workspace.get();
     for (int from = 0; from < rows.size(); from += plan.images()) {
-      ConvNetPlan.Shapes s = plan.shapes(Math.min(plan.images(), rows.size() - from));
-      forward(rows, from, s, parameters(parameters), at);
+      ConvNetPlan.Shapes s = forward(rows, from, parameters(parameters), at);
       accuracy.predict(device, at.logits, into, from, s.images(), config.classes());
     }
   }

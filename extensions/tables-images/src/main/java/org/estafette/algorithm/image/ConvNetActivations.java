@@ -46,7 +46,7 @@ final class ConvNetActivations {
       rstd[i] = allocator.next(planes);
       pooled[i] = allocator.next(planes * plan.windows[i].count());
       dPooled[i] = allocator.next(planes * plan.windows[i].count());
-      scratchSize = Math.max(scratchSize, ops.convolutionScratch(shapes.convolution(i)));
+      scratchSize = Math.max(scratchSize, ops.convolutionScratch(shapes.convolutions()[i]));
       scratchSize = Math.max(scratchSize, 2L * channels);
     }
     scratch = allocator.next(Math.toIntExact(scratchSize));

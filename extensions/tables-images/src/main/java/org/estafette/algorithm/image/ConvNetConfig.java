@@ -11,7 +11,6 @@ import org.estafette.notice.Texts;
  * channels}, of a 3×3 convolution, group norm, ReLU and 2×2 max pooling, which in the last block is
  * the mean over the image; then a linear layer.
  *
- * @param form size of the images
  * @param channels channels after each block; at least one
  * @param groups groups of the group norms; a divisor of all channels
  * @param classes classes, at least 2

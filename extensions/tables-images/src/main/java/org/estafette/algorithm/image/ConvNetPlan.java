@@ -55,22 +55,17 @@ public final class ConvNetPlan {
   Shapes shapes(int count) {
     Shapes cached = shapes[count];
     if (cached == null) {
-      cached = new Shapes(config, count);
+      cached = Shapes.of(config, count);
       shapes[count] = cached;
     }
     return cached;
   }
 
-  /** Sizes of the operations on some number of images. */
-  static final class Shapes {
-    private final int images;
-    private final ConvolutionShape[] convolutions;
-    private final GroupShape[] groups;
-
-    Shapes(ConvNetConfig config, int images) {
-      this.images = images;
-      this.convolutions = new ConvolutionShape[config.blocks()];
-      this.groups = new GroupShape[config.blocks()];
+  /** Sizes of the operations of each block on some number of images. */
+  record Shapes(int images, ConvolutionShape[] convolutions, GroupShape[] groups) {
+    static Shapes of(ConvNetConfig config, int images) {
+      ConvolutionShape[] convolutions = new ConvolutionShape[config.blocks()];
+      GroupShape[] groups = new GroupShape[config.blocks()];
       for (int i = 0; i < config.blocks(); i++) {
         ImageForm in = config.form(i);
         int out = config.channels().get(i);
@@ -80,18 +75,7 @@ public final class ConvNetPlan {
         convolutions[i] = new ConvolutionShape(images, windows, out);
         groups[i] = new GroupShape(images, in.height() * in.width(), out, config.groups());
       }
-    }
-
-    int images() {
-      return images;
-    }
-
-    ConvolutionShape convolution(int block) {
-      return convolutions[block];
-    }
-
-    GroupShape group(int block) {
-      return groups[block];
+      return new Shapes(images, convolutions, groups);
     }
   }
 }

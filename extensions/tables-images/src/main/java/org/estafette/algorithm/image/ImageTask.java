@@ -28,7 +28,6 @@ import org.estafette.notice.Require;
  *
  * @param side rows and columns of an image
  * @param channels values per pixel
- * @param classes classes
  * @param noise standard deviation of the noise, where the texture's is 1
  * @param rows training images, equally many of each class
  * @param validationRows validation images, drawn independently

@@ -3,8 +3,6 @@ package org.estafette.algorithm.table;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.IndexedDataset;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.RowDataset;
 import org.estafette.algorithm.data.RowShards;
@@ -19,12 +17,9 @@ import org.estafette.notice.Texts;
  *
  * <p>Filling a batch allocates nothing.
  */
-public final class TableDataset implements StoredRows, IndexedDataset {
+public final class TableDataset extends RowDataset implements StoredRows {
   private final TableSchema schema;
-  private final RowTable training;
-  private final RowTable validation;
-  private final RowShards shards;
-  private final RowDataset rows;
+  private final List<RowTable> tables;
   private final List<BitSet> present = new ArrayList<>();
 
   private TableDataset(
@@ -36,13 +31,11 @@ public final class TableDataset implements StoredRows, IndexedDataset {
               training.width(), validation.width(), schema.width()));
     }
     Require.argument(validation.rows() >= 1, "no validation rows (expected at least one)");
+    super(training, validation, validation.rows(), shards);
     this.schema = schema;
-    this.training = training;
-    this.validation = validation;
-    this.shards = shards;
-    this.rows = new RowDataset(training, validation, validation.rows(), shards);
+    this.tables = List.of(training, validation);
     for (int shard = 0; shard < shards.count(); shard++) {
-      present.add(filledColumns(shard));
+      present.add(filledColumns(training, shards, shard));
     }
   }
 
@@ -79,7 +72,7 @@ public final class TableDataset implements StoredRows, IndexedDataset {
         schema, training, validation, RowShards.bySource(training.sources(), seed));
   }
 
-  private BitSet filledColumns(int shard) {
+  private BitSet filledColumns(RowTable training, RowShards shards, int shard) {
     BitSet filled = new BitSet();
     for (int c = 0; c < schema.columns().size(); c++) {
       for (int i = 0; i < shards.size(shard) && !filled.get(c); i++) {
@@ -96,7 +89,7 @@ public final class TableDataset implements StoredRows, IndexedDataset {
 
   @Override
   public List<RowTable> tables() {
-    return List.of(training, validation);
+    return tables;
   }
 
   /** Whether any training row of the shard has a value in that column of the schema. */
@@ -105,56 +98,11 @@ public final class TableDataset implements StoredRows, IndexedDataset {
   }
 
   @Override
-  public int shards() {
-    return shards.count();
-  }
-
-  @Override
-  public long shardTokens(int shard) {
-    return shards.size(shard);
-  }
-
-  @Override
-  public Batch newBatch(int size) {
-    return rows.newBatch(size);
-  }
-
-  @Override
-  public void fill(Batch batch, int shard, long step) {
-    rows.fill(batch, shard, step);
-  }
-
-  @Override
-  public long samples(int shard) {
-    return shards.size(shard);
-  }
-
-  @Override
-  public void copySample(int shard, long sample, long position, Batch into, int row) {
-    rows.copySample(shard, sample, position, into, row);
-  }
-
-  @Override
-  public void fillValidation(Batch batch, long step) {
-    rows.fillValidation(batch, step);
-  }
-
-  @Override
-  public long validationSamples() {
-    return rows.validationSamples();
-  }
-
-  @Override
-  public long validationBatches(int batchSize) {
-    return rows.validationBatches(batchSize);
-  }
-
-  @Override
   public String toString() {
     long numeric = schema.columns().stream().filter(TableSchema.Column::isNumeric).count();
     return Texts.format(
         "%,d rows, and %,d for validation; columns: %d numeric, %d categorical; %d classes",
-        training.rows(),
+        tables.getFirst().rows(),
         validationSamples(),
         numeric,
         schema.columns().size() - numeric,

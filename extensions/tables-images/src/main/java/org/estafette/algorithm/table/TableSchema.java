@@ -114,20 +114,16 @@ public final class TableSchema {
 
   private List<Modality> completed(List<Modality> groups) {
     Set<Integer> grouped = new HashSet<>();
+    int last = columns.size() - 1;
     for (Modality group : groups) {
-      if (group.columns().isEmpty()) {
-        throw new IllegalArgumentException(
-            "modality " + group.name() + " has no columns (expected at least one)");
-      }
+      Require.argument(
+          !group.columns().isEmpty(),
+          "modality %s has no columns (expected at least one)",
+          group.name());
       for (int c : group.columns()) {
-        if (c < 0 || c >= columns.size()) {
-          throw new IllegalArgumentException(
-              "column=" + c + " (expected 0 ... " + (columns.size() - 1) + ")");
-        }
-        if (!grouped.add(c)) {
-          throw new IllegalArgumentException(
-              "column " + columns.get(c).name() + " is in two modalities (expected one)");
-        }
+        Require.argument(c >= 0 && c <= last, "column=%s (expected 0 ... %s)", c, last);
+        Require.argument(
+            grouped.add(c), "column %s is in two modalities (expected one)", columns.get(c).name());
       }
     }
     List<Modality> all = new ArrayList<>(groups);
@@ -142,10 +138,8 @@ public final class TableSchema {
   private static void checkDistinct(String what, List<String> names) {
     Set<String> seen = new HashSet<>();
     for (String name : names) {
-      if (!seen.add(name)) {
-        throw new IllegalArgumentException(
-            "the " + what + " '" + name + "' is there twice (expected different names)");
-      }
+      Require.argument(
+          seen.add(name), "the %s '%s' is there twice (expected different names)", what, name);
     }
   }
 

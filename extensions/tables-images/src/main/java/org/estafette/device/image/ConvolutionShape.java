@@ -6,7 +6,6 @@ import org.estafette.notice.Require;
 /**
  * Dimensions of a convolution.
  *
- * @param images images in the batch
  * @param windows dimensions of the input images and the sliding windows
  * @param filters number of filters: output channels
  */

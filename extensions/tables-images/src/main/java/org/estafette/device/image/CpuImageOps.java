@@ -10,7 +10,6 @@ import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.Piece;
 import org.estafette.kernel.image.ImageKernels;
-import org.estafette.kernel.image.ParallelImageKernels;
 import org.estafette.kernel.image.Windows;
 
 /**
@@ -39,7 +38,7 @@ public final class CpuImageOps implements ImageOps {
 
   CpuImageOps(Gemm gemm, ImageKernels kernels) {
     this.gemm = gemm;
-    this.kernels = new ParallelImageKernels(kernels);
+    this.kernels = kernels;
   }
 
   @AutoService(CpuOperations.class)
@@ -79,7 +78,7 @@ public final class CpuImageOps implements ImageOps {
     long out = p.address();
     long in = p.address();
     long weight = p.address();
-    Windows w = p.object(Windows.class);
+    Windows w = windows(p);
     int size = w.windowSize();
     int filters = p.width();
     long rows = unfolded(p, in, w, p.from(), p.size());
@@ -121,7 +120,7 @@ public final class CpuImageOps implements ImageOps {
     long dWeight = p.address();
     long dOut = p.address();
     long in = p.address();
-    Windows w = p.object(Windows.class);
+    Windows w = windows(p);
     int block = p.integer();
     int size = w.windowSize();
     int filters = p.width();
@@ -156,7 +155,7 @@ public final class CpuImageOps implements ImageOps {
     long dIn = p.address();
     long dOut = p.address();
     long weight = p.address();
-    Windows w = p.object(Windows.class);
+    Windows w = windows(p);
     int block = p.integer();
     int size = w.windowSize();
     int filters = p.width();
@@ -184,19 +183,37 @@ public final class CpuImageOps implements ImageOps {
       DeviceVector gamma,
       DeviceVector beta,
       GroupShape shape) {
-    kernels.groupNorm(
-        need("out", out, shape.size()),
-        need("mean", mean, shape.kept()),
-        need("rstd", rstd, shape.kept()),
-        need("in", in, shape.size()),
-        need("gamma", gamma, shape.channels()),
-        need("beta", beta, shape.channels()),
-        shape.images(),
-        shape.pixels(),
-        shape.channels(),
-        shape.groups());
+    overImages(shape)
+        .split(need("out", out, shape.size()))
+        .split(need("mean", mean, shape.kept()), shape.channels())
+        .split(need("rstd", rstd, shape.kept()), shape.channels())
+        .split(need("in", in, shape.size()))
+        .with(need("gamma", gamma, shape.channels()))
+        .with(need("beta", beta, shape.channels()))
+        .run(kernels, CpuImageOps::groupNorm);
   }
 
+  /** Begins a call in pieces of whole images, whose first operand is the shape. */
+  private static KernelCall overImages(GroupShape shape) {
+    return KernelCall.overRows(shape.images(), shape.pixels() * shape.channels()).withObject(shape);
+  }
+
+  private static void groupNorm(ImageKernels k, Piece p) {
+    GroupShape s = p.object(GroupShape.class);
+    k.groupNorm(
+        p.address(),
+        p.address(),
+        p.address(),
+        p.address(),
+        p.address(),
+        p.address(),
+        p.size(),
+        s.pixels(),
+        s.channels(),
+        s.groups());
+  }
+
+  /** Uses the working space of each thread instead of {@code scratch}. */
   @Override
   public void groupNormBackward(
       DeviceVector dIn,
@@ -209,35 +226,61 @@ public final class CpuImageOps implements ImageOps {
       DeviceVector gamma,
       DeviceVector scratch,
       GroupShape shape) {
-    kernels.groupNormBackward(
-        need("dIn", dIn, shape.size()),
-        need("dGamma", dGamma, shape.channels()),
-        need("dBeta", dBeta, shape.channels()),
-        need("dOut", dOut, shape.size()),
-        need("in", in, shape.size()),
-        need("mean", mean, shape.kept()),
-        need("rstd", rstd, shape.kept()),
-        need("gamma", gamma, shape.channels()),
-        need("scratch", scratch, 2L * shape.channels()),
-        shape.images(),
-        shape.pixels(),
-        shape.channels(),
-        shape.groups());
+    need("scratch", scratch, 2L * shape.channels());
+    overImages(shape)
+        .split(need("dIn", dIn, shape.size()))
+        .summed(need("dGamma", dGamma, shape.channels()), shape.channels())
+        .summed(need("dBeta", dBeta, shape.channels()), shape.channels())
+        .split(need("dOut", dOut, shape.size()))
+        .split(need("in", in, shape.size()))
+        .split(need("mean", mean, shape.kept()), shape.channels())
+        .split(need("rstd", rstd, shape.kept()), shape.channels())
+        .with(need("gamma", gamma, shape.channels()))
+        .run(kernels, CpuImageOps::groupNormBackward);
+  }
+
+  private static void groupNormBackward(ImageKernels k, Piece p) {
+    GroupShape s = p.object(GroupShape.class);
+    k.groupNormBackward(
+        p.address(),
+        p.address(),
+        p.address(),
+        p.address(),
+        p.address(),
+        p.address(),
+        p.address(),
+        p.address(),
+        p.scratch(2L * s.channels()),
+        p.size(),
+        s.pixels(),
+        s.channels(),
+        s.groups());
   }
 
   @Override
   public void relu(DeviceVector x, long count) {
-    kernels.relu(need("x", x, count), count);
+    KernelCall.overElements(count)
+        .split(need("x", x, count))
+        .run(kernels, (k, p) -> k.relu(p.address(), p.size()));
   }
 
   @Override
   public void maxPool(DeviceVector out, DeviceVector in, Windows windows, int images) {
+    pooling(windows, images)
+        .split(need("out", out, windows.outSize(images)), windows.outSize(1))
+        .split(need("in", in, windows.inSize(images)))
+        .withObject(windows)
+        .run(kernels, (k, p) -> k.maxPool(p.address(), p.address(), windows(p), p.size()));
+  }
+
+  /** Begins a call in pieces of whole images. */
+  private static KernelCall pooling(Windows windows, int images) {
     windows.requireUnpadded();
-    kernels.maxPool(
-        need("out", out, windows.outSize(images)),
-        need("in", in, windows.inSize(images)),
-        windows,
-        images);
+    return KernelCall.overRows(images, windows.imageSize());
+  }
+
+  private static Windows windows(Piece p) {
+    return p.object(Windows.class);
   }
 
   @Override
@@ -248,34 +291,37 @@ public final class CpuImageOps implements ImageOps {
       DeviceVector in,
       Windows windows,
       int images) {
-    windows.requireUnpadded();
-    kernels.maxPoolBackward(
-        need("dIn", dIn, windows.inSize(images)),
-        need("dOut", dOut, windows.outSize(images)),
-        need("out", out, windows.outSize(images)),
-        need("in", in, windows.inSize(images)),
-        windows,
-        images);
+    pooling(windows, images)
+        .split(need("dIn", dIn, windows.inSize(images)))
+        .split(need("dOut", dOut, windows.outSize(images)), windows.outSize(1))
+        .split(need("out", out, windows.outSize(images)), windows.outSize(1))
+        .split(need("in", in, windows.inSize(images)))
+        .withObject(windows)
+        .run(
+            kernels,
+            (k, p) ->
+                k.maxPoolBackward(
+                    p.address(), p.address(), p.address(), p.address(), windows(p), p.size()));
   }
 
   @Override
   public void averagePool(DeviceVector out, DeviceVector in, Windows windows, int images) {
-    windows.requireUnpadded();
-    kernels.averagePool(
-        need("out", out, windows.outSize(images)),
-        need("in", in, windows.inSize(images)),
-        windows,
-        images);
+    pooling(windows, images)
+        .split(need("out", out, windows.outSize(images)), windows.outSize(1))
+        .split(need("in", in, windows.inSize(images)))
+        .withObject(windows)
+        .run(kernels, (k, p) -> k.averagePool(p.address(), p.address(), windows(p), p.size()));
   }
 
   @Override
   public void averagePoolBackward(
       DeviceVector dIn, DeviceVector dOut, Windows windows, int images) {
-    windows.requireUnpadded();
-    kernels.averagePoolBackward(
-        need("dIn", dIn, windows.inSize(images)),
-        need("dOut", dOut, windows.outSize(images)),
-        windows,
-        images);
+    pooling(windows, images)
+        .split(need("dIn", dIn, windows.inSize(images)))
+        .split(need("dOut", dOut, windows.outSize(images)), windows.outSize(1))
+        .withObject(windows)
+        .run(
+            kernels,
+            (k, p) -> k.averagePoolBackward(p.address(), p.address(), windows(p), p.size()));
   }
 }

@@ -5,9 +5,6 @@ import org.estafette.notice.Require;
 /**
  * Dimensions of a group norm.
  *
- * @param images images in the batch
- * @param pixels pixels per image
- * @param channels channels per image
  * @param groups groups of adjacent channels that are normalised together; must divide {@code
  *     channels}
  */

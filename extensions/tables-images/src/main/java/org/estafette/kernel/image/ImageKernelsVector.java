@@ -18,21 +18,32 @@ final class ImageKernelsVector implements ImageKernels {
 
   @Override
   public void unfold(long patches, long in, Windows windows, long from, int count) {
+    slide(false, patches, in, windows, from, count);
+  }
+
+  @Override
+  public void fold(long in, long patches, Windows windows, long from, int count) {
+    slide(true, patches, in, windows, from, count);
+  }
+
+  /** Folds or unfolds one window after the other. */
+  private static void slide(
+      boolean folds, long patches, long in, Windows windows, long from, int count) {
     int outWidth = windows.outWidth();
     int outHeight = windows.outHeight();
     int size = windows.windowSize();
     long image = in + 4L * windows.imageSize() * (from / windows.count());
     int y = (int) (from % windows.count()) / outWidth;
     int x = (int) (from % windows.count()) % outWidth;
-    long to = patches;
     for (int i = 0; i < count; i++) {
-      unfoldWindow(
-          to,
-          image,
-          windows,
-          y * windows.stride() - windows.padding(),
-          x * windows.stride() - windows.padding());
-      to += 4L * size;
+      long patch = patches + 4L * size * i;
+      int top = y * windows.stride() - windows.padding();
+      int left = x * windows.stride() - windows.padding();
+      if (folds) {
+        foldWindow(image, patch, windows, top, left);
+      } else {
+        unfoldWindow(patch, image, windows, top, left);
+      }
       if (++x == outWidth) {
         x = 0;
         if (++y == outHeight) {
@@ -74,33 +85,6 @@ final class ImageKernelsVector implements ImageKernels {
     if (bound < count) {
       VectorMask<Float> tail = Lanes.first(count - bound);
       Lanes.store(Lanes.load(from + 4L * bound, tail), to + 4L * bound, tail);
-    }
-  }
-
-  @Override
-  public void fold(long in, long patches, Windows windows, long from, int count) {
-    int outWidth = windows.outWidth();
-    int outHeight = windows.outHeight();
-    int size = windows.windowSize();
-    long image = in + 4L * windows.imageSize() * (from / windows.count());
-    int y = (int) (from % windows.count()) / outWidth;
-    int x = (int) (from % windows.count()) % outWidth;
-    long patch = patches;
-    for (int i = 0; i < count; i++) {
-      foldWindow(
-          image,
-          patch,
-          windows,
-          y * windows.stride() - windows.padding(),
-          x * windows.stride() - windows.padding());
-      patch += 4L * size;
-      if (++x == outWidth) {
-        x = 0;
-        if (++y == outHeight) {
-          y = 0;
-          image += 4L * windows.imageSize();
-        }
-      }
     }
   }
 

@@ -1,6 +1,6 @@
 package org.estafette.kernel.image;
 
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /**
  * Sliding windows over images, for convolutions and pooling. Images are height × width × channels
@@ -32,32 +32,20 @@ public record Windows(
   public Windows {
     if (height < 1 || width < 1 || channels < 1) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "height=%d, width=%d, channels=%d (expected all >= 1)",
-              height,
-              width,
-              channels));
+          Texts.format(
+              "height=%d, width=%d, channels=%d (expected all >= 1)", height, width, channels));
     }
     if (stride < 1 || padding < 0 || padding >= Math.min(windowHeight, windowWidth)) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "window=%dx%d, stride=%d, padding=%d (expected stride >= 1, 0 <= padding < window)",
-              windowHeight,
-              windowWidth,
-              stride,
-              padding));
+              windowHeight, windowWidth, stride, padding));
     }
     if (windowHeight > height + 2 * padding || windowWidth > width + 2 * padding) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "window=%dx%d (expected at most the image with its padding, %dx%d)",
-              windowHeight,
-              windowWidth,
-              height + 2 * padding,
-              width + 2 * padding));
+              windowHeight, windowWidth, height + 2 * padding, width + 2 * padding));
     }
     Math.multiplyExact(Math.multiplyExact(height, width), channels);
     Math.multiplyExact(Math.multiplyExact(windowHeight, windowWidth), channels);

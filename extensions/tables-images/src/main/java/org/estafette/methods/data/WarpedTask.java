@@ -3,15 +3,13 @@ package org.estafette.methods.data;
 import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
-import org.estafette.algorithm.data.IndexedDataset;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.RowDataset;
 import org.estafette.algorithm.data.RowProvider;
+import org.estafette.algorithm.data.RowShards;
 import org.estafette.algorithm.data.RowTable;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
@@ -46,10 +44,8 @@ public record WarpedTask(int rows, long dataSeed) {
   public KnownFlow dataset(int shards, Partition partition, long seed) {
     Flow flow = flow();
     RowTable training = table(flow, rows, 2);
-    RowTable validation = table(flow, VALIDATION_ROWS, 3);
-    return new Rows(
-        RowDataset.of(training, validation, VALIDATION_ROWS, shards, partition, dataSeed, seed),
-        flow);
+    RowShards own = RowShards.assign(training.sources(), shards, partition, dataSeed, seed);
+    return new Rows(training, table(flow, VALIDATION_ROWS, 3), own, flow);
   }
 
   private Flow flow() {
@@ -87,56 +83,17 @@ public record WarpedTask(int rows, long dataSeed) {
     return IntStream.range(0, WIDTH).mapToDouble(d -> CounterRandom.gaussian(key, d)).toArray();
   }
 
-  private record Rows(RowDataset rows, Flow flow)
-      implements KnownFlow, CountedValidation, IndexedDataset {
-    @Override
-    public int shards() {
-      return rows.shards();
+  private static final class Rows extends RowDataset implements KnownFlow {
+    private final Flow flow;
+
+    Rows(RowTable training, RowTable validation, RowShards shards, Flow flow) {
+      super(training, validation, validation.rows(), shards);
+      this.flow = flow;
     }
 
     @Override
-    public long shardTokens(int shard) {
-      return rows.shardTokens(shard);
-    }
-
-    @Override
-    public Batch newBatch(int size) {
-      return rows.newBatch(size);
-    }
-
-    @Override
-    public void fill(Batch batch, int shard, long step) {
-      rows.fill(batch, shard, step);
-    }
-
-    @Override
-    public long samples(int shard) {
-      return rows.samples(shard);
-    }
-
-    @Override
-    public void copySample(int shard, long sample, long position, Batch into, int row) {
-      rows.copySample(shard, sample, position, into, row);
-    }
-
-    @Override
-    public void fillValidation(Batch batch, long step) {
-      rows.fillValidation(batch, step);
-    }
-
-    @Override
-    public long validationSamples() {
-      return rows.validationSamples();
-    }
-
-    @Override
-    public long validationBatches(int batchSize) {
-      return rows.validationBatches(batchSize);
-    }
-
-    @Override
-    public String toString() {
-      return rows.toString();
+    public Flow flow() {
+      return flow;
     }
   }
 

@@ -3,23 +3,22 @@ package org.estafette.methods.flow;
 import java.util.Arrays;
 import org.estafette.notice.Require;
 
-/** y = W·x + b. The arrays are neither copied nor modified. */
-public final class Dense {
-  private final double[][] weight;
-  private final double[] bias;
+/**
+ * y = W·x + b. The arrays are neither copied nor modified.
+ *
+ * @param weight [out][in], as torch's Linear has it
+ */
+public record Dense(double[][] weight, double[] bias) {
 
   /**
-   * @param weight [out][in], as torch's Linear has it
    * @throws IllegalArgumentException if there is not one bias for each row
    */
-  public Dense(double[][] weight, double[] bias) {
+  public Dense {
     Require.argument(
         weight.length != 0 && weight.length == bias.length,
         "a weight of %s rows with %s biases (expected one for each row)",
         weight.length,
         bias.length);
-    this.weight = weight;
-    this.bias = bias;
   }
 
   int inputs() {

@@ -4,16 +4,14 @@ import java.util.Arrays;
 import org.estafette.notice.Require;
 
 /** z = w ⊙ x + b: an affine layer with a diagonal matrix, such as Glow's activation norm. */
-public final class Scaling implements FlowLayer, FlowLayer.Pass {
-  private final double[] weight;
-  private final double[] bias;
+public record Scaling(double[] weight, double[] bias) implements FlowLayer, FlowLayer.Pass {
 
   /**
    * The arrays are not copied.
    *
    * @throws IllegalArgumentException if a scale is 0, or the lengths differ
    */
-  public Scaling(double[] weight, double[] bias) {
+  public Scaling {
     Require.argument(
         weight.length == bias.length,
         "%s scales with %s biases (expected one for each scale)",
@@ -22,8 +20,6 @@ public final class Scaling implements FlowLayer, FlowLayer.Pass {
     if (Arrays.stream(weight).anyMatch(w -> w == 0)) {
       throw new IllegalArgumentException("a scale of 0 (expected none: it cannot be undone)");
     }
-    this.weight = weight;
-    this.bias = bias;
   }
 
   @Override

@@ -70,7 +70,7 @@ final class CellValues {
     if (cell.equalsIgnoreCase("true") || cell.equalsIgnoreCase("false")) {
       return cell.toLowerCase(Locale.ROOT);
     }
-    if (cell.indexOf('.') < 0 && cell.indexOf(',') < 0) {
+    if (!hasMark(cell)) {
       return cell;
     }
     Matcher whole = WHOLE.matcher(cell);

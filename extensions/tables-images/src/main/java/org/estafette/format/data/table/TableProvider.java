@@ -82,14 +82,13 @@ public final class TableProvider implements RowProvider, FileProvider {
         request,
         schema.width(),
         schema.classes().size(),
-        (training, validation) ->
-            TableDataset.of(
-                schema,
-                training,
-                validation,
-                request.shards(),
-                request.partition(),
-                request.seed()));
+        (training, validation) -> dataset(request, schema, training, validation));
+  }
+
+  private static TableDataset dataset(
+      DatasetRequest request, TableSchema schema, RowTable training, RowTable validation) {
+    return TableDataset.of(
+        schema, training, validation, request.shards(), request.partition(), request.seed());
   }
 
   private static TableDataset read(DatasetRequest request) throws UnreadableDataException {
@@ -118,8 +117,7 @@ public final class TableProvider implements RowProvider, FileProvider {
         other == null
             ? some(all, heldOut::get)
             : new LabelledTable(other, options, notices(request)).encode(run, false);
-    return TableDataset.of(
-        run.schema(), training, validation, request.shards(), request.partition(), request.seed());
+    return dataset(request, run.schema(), training, validation);
   }
 
   /**
@@ -146,26 +144,24 @@ public final class TableProvider implements RowProvider, FileProvider {
       throw new IllegalArgumentException(
           "--label is " + quoted(options.label()) + " (expected " + quoted(model.label()) + ")");
     }
-    if (!options.modalities().isEmpty()
+    List<String> groups = options.modalities();
+    if (!groups.isEmpty()
         && !model
-            .withModalities(options.modalities())
+            .withModalities(groups)
             .schema()
             .modalities()
             .equals(model.schema().modalities())) {
       throw new IllegalArgumentException(
           Texts.format(
               "--modality is %s (expected %s)",
-              listed(options.modalities()),
-              model.modalities().isEmpty() ? "none" : listed(model.modalities())));
+              listed(groups), model.modalities().isEmpty() ? "none" : listed(model.modalities())));
     }
     for (String name : options.categorical()) {
-      if ((model.column(name) == null || model.isNumeric(name))
-          && TableCells.find(options.ignore(), name) < 0) {
-        throw new IllegalArgumentException(
-            "--categorical names "
-                + quoted(name)
-                + " (expected one of the model's categorical columns)");
-      }
+      boolean categorical = model.column(name) != null && !model.isNumeric(name);
+      Require.argument(
+          categorical || TableCells.find(options.ignore(), name) >= 0,
+          "--categorical names %s (expected one of the model's categorical columns)",
+          quoted(name));
     }
     for (String file : options.sites()) {
       try {
@@ -188,12 +184,10 @@ public final class TableProvider implements RowProvider, FileProvider {
         more.add(column.name());
       }
     }
-    if (!more.isEmpty()) {
-      throw new IllegalArgumentException(
-          listed(more)
-              + " is new, or has new values (expected only the model's columns, categories and"
-              + " classes)");
-    }
+    Require.argument(
+        more.isEmpty(),
+        "%s is new, or has new values (expected only the model's columns, categories and classes)",
+        listed(more));
   }
 
   /**

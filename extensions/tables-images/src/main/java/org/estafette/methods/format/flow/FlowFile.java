@@ -139,9 +139,8 @@ final class FlowFile {
     double[] values = values(first, width);
     boolean[] mask = new boolean[width];
     for (int i = 0; i < width; i++) {
-      if (values[i] != 0 && values[i] != 1) {
-        throw new IllegalArgumentException("a mask with " + values[i] + " (expected 0 or 1)");
-      }
+      Require.argument(
+          values[i] == 0 || values[i] == 1, "a mask with %s (expected 0 or 1)", values[i]);
       mask[i] = values[i] == 1;
     }
     return new Coupling(mask, network(names.scale), network(names.shift));
