@@ -14,11 +14,9 @@ import org.estafette.memory.ReadableVector;
  * @param sketch the direction by which the scheduler measures the agreement of pushes
  * @param sample the values at the coordinates by which the guards compare pushes
  */
-@SuppressWarnings("ArrayRecordComponent") // Nobody compares outlines.
 public record Outline(
     long partition, int format, double squaredNorm, byte[] sketch, Sample sample) {
   /** A short vector in 8 bits, whose values are in units of {@code scale}. */
-  @SuppressWarnings("ArrayRecordComponent")
   public record Sample(double scale, byte[] values) implements ReadableVector {
     /** Rounds these values. */
     public static Sample of(double[] exact) {

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param payload a float32 vector that begins with the message's tensor data; null if it has none
  * @param bytes the bytes of the payload that are sent
  */
-@SuppressWarnings("ArrayRecordComponent") // Packets are never compared.
 public record Packet(byte[] head, @Nullable Lease payload, long bytes) implements AutoCloseable {
   public static final int MAX_HEAD = 2048;
 

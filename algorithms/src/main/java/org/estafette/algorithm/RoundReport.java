@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param tokens tokens seen, without padding
  * @param seconds time that the local steps took
  * @param meanLoss mean training loss over the steps, in nats
- * @param shard data shard
  * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  * @param coverage the parameters that the round trained; the server ignores the rest of the push
  * @param headStart for an overlapped round, the seconds from the previous push until its answer;

@@ -8,7 +8,6 @@ import java.util.TreeSet;
  * The members of the run, as the driver knows them.
  *
  * @param self the participant that receives this view
- * @param incarnation its incarnation
  * @param generation the server's generation: higher after each failover
  * @param live workers that can be reached
  */

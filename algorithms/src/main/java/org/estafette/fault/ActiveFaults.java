@@ -38,7 +38,6 @@ public final class ActiveFaults {
   /**
    * A fault that is over.
    *
-   * @param id its number
    * @param at when it ended
    * @param effectCount how often it took effect
    */
@@ -70,11 +69,7 @@ public final class ActiveFaults {
     this.seed = seed;
   }
 
-  /**
-   * Activates a fault. Kills and freezes have no effect here: the caller carries them out.
-   *
-   * @param id its number
-   */
+  /** Activates a fault. Kills and freezes have no effect here: the caller carries them out. */
   public void begin(double at, long id, Fault fault) {
     collect(at);
     active.removeIf(a -> a.until <= at);
@@ -98,9 +93,6 @@ public final class ActiveFaults {
       return List.of();
     }
     collect(at);
-    if (unreported.isEmpty()) {
-      return List.of();
-    }
     List<Expired> over = List.copyOf(unreported);
     unreported.clear();
     return over;

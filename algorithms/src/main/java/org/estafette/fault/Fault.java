@@ -22,7 +22,7 @@ public sealed interface Fault {
    */
   record Kill(PeerId who, double downtime) implements Fault {
     public Kill {
-      checkNonNegative("downtime", downtime);
+      Require.argument(downtime >= 0, "downtime=%s (expected >= 0)", downtime);
     }
 
     @Override
@@ -227,10 +227,6 @@ public sealed interface Fault {
 
   private static void checkProbability(double p) {
     Require.argument(p >= 0 && p <= 1, "probability=%s (expected 0 … 1)", p);
-  }
-
-  private static void checkNonNegative(String name, double value) {
-    Require.argument(value >= 0, "%s=%s (expected >= 0)", name, value);
   }
 
   private static void checkDuration(String name, double value) {

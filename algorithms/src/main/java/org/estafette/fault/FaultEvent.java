@@ -6,7 +6,6 @@ import java.util.Locale;
  * Reports the start, an effect or the end of a fault.
  *
  * @param id number of the fault within the run, from 1
- * @param text human-readable description
  * @param met how often it has taken effect so far; 0 if unknown
  */
 public record FaultEvent(long id, Fault fault, Phase phase, String text, long met) {

@@ -75,13 +75,8 @@ public enum FaultKind {
       case Fault.Poison f -> List.of(f.who());
       case Fault.KillDriver f -> List.of(f.who());
       case Fault.SkewClock f -> List.of(f.who());
-      case Fault.Lose f -> List.of();
-      case Fault.Delay f -> List.of();
-      case Fault.Duplicate f -> List.of();
-      case Fault.Reorder f -> List.of();
-      case Fault.Corrupt f -> List.of();
-      case Fault.FillDisk f -> List.of();
-      case Fault.FillShm f -> List.of();
+      case Fault.Lose _, Fault.Delay _, Fault.Duplicate _, Fault.Reorder _ -> List.of();
+      case Fault.Corrupt _, Fault.FillDisk _, Fault.FillShm _ -> List.of();
       case Fault.Isolate f -> PeerId.named(f.who()).stream().toList();
       case Fault.OfNodes _, Fault.Drawn _ -> List.of();
     };

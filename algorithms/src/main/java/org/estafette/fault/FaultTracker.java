@@ -3,6 +3,7 @@ package org.estafette.fault;
 import java.util.HashMap;
 import java.util.Map;
 import org.estafette.algorithm.PeerId;
+import org.estafette.fault.FaultEvent.Phase;
 import org.estafette.notice.Texts;
 
 /** Numbers the faults of a run and reports the start, effects and end of each to a listener. */
@@ -41,19 +42,14 @@ public final class FaultTracker {
     if ((fault instanceof Fault.OfPart p ? p.fault() : fault) instanceof Fault.Kill k) {
       dead.put(k.who(), new Death(id, at));
     }
-    report(at, id, fault, FaultEvent.Phase.BEGAN, FaultKind.text(fault), 0);
+    listener.happened(at, new FaultEvent(id, fault, Phase.BEGAN, FaultKind.text(fault), 0));
     return id;
   }
 
   /** Reports that a fault cannot be injected, and why. */
   public void refused(double at, Fault fault, String why) {
-    report(
-        at,
-        next++,
-        fault,
-        FaultEvent.Phase.NOT_CARRIED_OUT,
-        FaultKind.of(fault).word() + " is not carried out here: " + why,
-        0);
+    String text = FaultKind.of(fault).word() + " is not carried out here: " + why;
+    listener.happened(at, new FaultEvent(next++, fault, Phase.NOT_CARRIED_OUT, text, 0));
   }
 
   /** Adds to the number of times that a fault has taken effect. */
@@ -67,16 +63,10 @@ public final class FaultTracker {
   /** Reports effects of a fault whose end was already reported. */
   public void late(double at, long id, long times) {
     Fault fault = past.get(id);
-    if (fault == null) {
-      return;
+    if (fault != null) {
+      String text = FaultKind.of(fault).describeEffects(times) + ", reported late";
+      listener.happened(at, new FaultEvent(id, fault, Phase.EFFECT, text, times));
     }
-    report(
-        at,
-        id,
-        fault,
-        FaultEvent.Phase.EFFECT,
-        FaultKind.of(fault).describeEffects(times) + ", reported late",
-        times);
   }
 
   /** Ends the fault with that number, unless it has already ended. */
@@ -84,37 +74,19 @@ public final class FaultTracker {
     Entry entry = open.remove(id);
     if (entry != null) {
       past.put(id, entry.fault);
-      report(
-          at,
-          id,
-          entry.fault,
-          FaultEvent.Phase.ENDED,
-          "over: " + FaultKind.of(entry.fault).describeEffects(entry.effectCount),
-          entry.effectCount);
+      String text = "over: " + FaultKind.of(entry.fault).describeEffects(entry.effectCount);
+      listener.happened(at, new FaultEvent(id, entry.fault, Phase.ENDED, text, entry.effectCount));
     }
   }
 
   /** Ends the fault that killed a participant, if any, now that it has joined again. */
   public void joined(double at, PeerId who, int incarnation) {
     Death death = dead.remove(who);
-    if (death == null) {
-      return;
-    }
-    Entry entry = open.remove(death.id());
-    if (entry != null) {
-      report(
-          at,
-          death.id(),
-          entry.fault,
-          FaultEvent.Phase.ENDED,
+    if (death != null && open.remove(death.id()) instanceof Entry entry) {
+      String text =
           Texts.format(
-              "%s is back after %.1f s (incarnation %d)", who, at - death.at(), incarnation),
-          1);
+              "%s is back after %.1f s (incarnation %d)", who, at - death.at(), incarnation);
+      listener.happened(at, new FaultEvent(death.id(), entry.fault, Phase.ENDED, text, 1));
     }
-  }
-
-  private void report(
-      double at, long id, Fault fault, FaultEvent.Phase phase, String text, long effectCount) {
-    listener.happened(at, new FaultEvent(id, fault, phase, text, effectCount));
   }
 }

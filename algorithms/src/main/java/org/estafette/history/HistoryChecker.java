@@ -32,8 +32,9 @@ public final class HistoryChecker {
     int ended;
   }
 
-  private HistoryChecker(boolean oneByOne) {
+  private HistoryChecker(List<HistoryEvent> facts, boolean oneByOne) {
     this.oneByOne = oneByOne;
+    facts.forEach(this::accept);
   }
 
   /**
@@ -49,8 +50,7 @@ public final class HistoryChecker {
   /** Checks what happened, in order; see {@link #check(History, boolean, List)}. */
   public static List<Violation> check(
       List<HistoryEvent> facts, boolean oneByOne, List<PushId> inFlight) {
-    HistoryChecker checker = new HistoryChecker(oneByOne);
-    facts.forEach(checker::accept);
+    HistoryChecker checker = new HistoryChecker(facts, oneByOne);
     checker.checkAccounting(inFlight);
     checker.checkSteps();
     return List.copyOf(checker.violations);
@@ -58,9 +58,7 @@ public final class HistoryChecker {
 
   /** The applied pushes that no server restart has rolled back. */
   public static List<HistoryEvent.Applied> lineage(History history) {
-    HistoryChecker checker = new HistoryChecker(false);
-    history.events().forEach(checker::accept);
-    return List.copyOf(checker.lineage);
+    return List.copyOf(new HistoryChecker(history.events(), false).lineage);
   }
 
   /**
@@ -74,9 +72,7 @@ public final class HistoryChecker {
 
   /** Counts the steps that no server restart has rolled back. */
   public static StepCount steps(List<HistoryEvent> facts) {
-    HistoryChecker checker = new HistoryChecker(false);
-    facts.forEach(checker::accept);
-    return checker.checkSteps();
+    return new HistoryChecker(facts, false).checkSteps();
   }
 
   private StepCount checkSteps() {

@@ -2,6 +2,7 @@ package org.estafette.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -19,7 +20,7 @@ import org.estafette.fault.VersionTriggers;
 /** Injects the faults of a plan in virtual time and reports their effects. */
 final class FaultInjector {
   private final Simulator<?> simulator;
-  private final FaultPlan plan;
+
   private final FaultTracker tracker;
   private final VersionTriggers triggers;
   private final List<Frozen> frozen = new ArrayList<>();
@@ -28,13 +29,9 @@ final class FaultInjector {
 
   FaultInjector(Simulator<?> simulator, FaultPlan plan, FaultEvent.Listener listener) {
     this.simulator = simulator;
-    this.plan = plan;
+
     this.tracker = new FaultTracker(listener, 1);
     this.triggers = new VersionTriggers(plan);
-  }
-
-  void schedule() {
-    schedule(plan.faults());
   }
 
   void add(FaultPlan more) {
@@ -42,7 +39,7 @@ final class FaultInjector {
     more.versioned().forEach(triggers::add);
   }
 
-  private void schedule(List<FaultPlan.Timed> faults) {
+  void schedule(List<FaultPlan.Timed> faults) {
     for (FaultPlan.Timed t : faults) {
       simulator.schedule(t.at(), PeerId.SERVER, 0, new ScheduledEvent.Mishap(t.fault()));
     }
@@ -58,14 +55,12 @@ final class FaultInjector {
   void inject(Fault fault) {
     double now = simulator.now;
     Targets targets = targets();
-    String obstacle =
-        FaultKind.names(fault).stream()
-            .flatMap(name -> targets.obstacle(name).stream())
-            .findFirst()
-            .orElse(null);
-    if (obstacle != null) {
-      tracker.refused(now, fault, obstacle);
-      return;
+    for (String name : FaultKind.names(fault)) {
+      Optional<String> obstacle = targets.obstacle(name);
+      if (obstacle.isPresent()) {
+        tracker.refused(now, fault, obstacle.get());
+        return;
+      }
     }
     switch (fault) {
       case Fault.Drawn d ->

@@ -14,6 +14,7 @@ import org.estafette.device.CodecOps;
 import org.estafette.memory.Coverage;
 import org.estafette.memory.Lease;
 import org.estafette.notice.Require;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A network link between two participants.
@@ -36,36 +37,32 @@ public record Link(double latency, double secondsPerElement) {
 
   /** Seconds that a message takes. */
   double delay(Message message) {
-    if (message instanceof DirectShare || hasNoTensor(message)) {
-      return latency; // Only shared lines have a direct exchange.
+    Lease tensor = tensor(message);
+    if (tensor == null) {
+      return latency; // A direct exchange is timed by the shared lines.
     }
-    return latency
-        + switch (message) {
-          case GlobalModel m -> secondsPerElement * elements(m.parameters());
-          case PseudoGradient p -> secondsPerElement * elements(bytes(p), p.delta());
-          case NeighbourModel m -> secondsPerElement * elements(m.parameters());
-          case NeighbourShare s -> secondsPerElement * elements(s.values());
-          default -> 0;
-        };
+    double elements = (double) tensorBytes(message) / tensor.values().precision().bytes();
+    return latency + secondsPerElement * elements;
   }
 
   /** Bytes of the tensor that a message carries; the rest is too small to count. */
   static long tensorBytes(Message message) {
-    return hasNoTensor(message)
-        ? 0
-        : switch (message) {
-          case DirectShare s -> DirectWire.size(s).tensorBytes();
-          case GlobalModel m -> bytes(m.parameters());
-          case PseudoGradient p -> bytes(p);
-          case NeighbourModel m -> bytes(m.parameters());
-          case NeighbourShare s -> bytes(s.values());
-          default -> 0;
-        };
+    return switch (message) {
+      case DirectShare s -> DirectWire.size(s).tensorBytes();
+      case PseudoGradient p when p.outline() == null -> bytes(p);
+      default -> tensor(message) instanceof Lease tensor ? bytes(tensor) : 0;
+    };
   }
 
-  private static boolean hasNoTensor(Message message) {
-    return (message instanceof PseudoGradient push && push.outline() != null)
-        || (message instanceof GlobalModel answer && answer.sums() != null);
+  /** Null if the message has none, or it travels in the direct exchange. */
+  private static @Nullable Lease tensor(Message message) {
+    return switch (message) {
+      case GlobalModel m when m.sums() == null -> m.parameters();
+      case PseudoGradient p when p.outline() == null -> p.delta();
+      case NeighbourModel m -> m.parameters();
+      case NeighbourShare s -> s.values();
+      default -> null;
+    };
   }
 
   /**
@@ -87,14 +84,5 @@ public record Link(double latency, double secondsPerElement) {
     return coverage.isAll() || EncodedVector.payload(push.delta()) != null
         ? bytes(push.delta())
         : coverage.size() * push.delta().vector().precision().bytes();
-  }
-
-  /** The tensor's size on the wire, in units of one unencoded element. */
-  private static double elements(Lease tensor) {
-    return elements(bytes(tensor), tensor);
-  }
-
-  private static double elements(long bytes, Lease tensor) {
-    return (double) bytes / tensor.values().precision().bytes();
   }
 }

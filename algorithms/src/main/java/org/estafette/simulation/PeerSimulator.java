@@ -185,11 +185,8 @@ public final class PeerSimulator extends Simulator<Peer> {
   @Override
   void stopping(SimulatedNode<Peer> node) {
     if (node.setup != null) {
-      history.stopped(
-          now,
-          node.id,
-          node.incarnation,
-          node.mailbox().size() + node.setup().participant().waiting());
+      int held = node.mailbox().size() + node.setup().participant().waiting();
+      history.stopped(now, node.id, node.incarnation, held);
     }
   }
 

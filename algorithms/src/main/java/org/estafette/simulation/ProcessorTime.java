@@ -50,12 +50,10 @@ public record ProcessorTime(long parameters) {
       case GlobalModel m -> ofTensor(who, m.parameters());
       case NeighbourModel m -> copies(OF_SERVER);
       // Slices are encoded in the message itself, in at least one bit for each element.
-      case NeighbourShare s ->
-          copies(
-              OF_SERVER
-                  * Math.min(
-                      0.5,
-                      Float.SIZE * PrefixLease.bytes(s.values()) / (double) bytes(s.values())));
+      case NeighbourShare s -> {
+        double share = Float.SIZE * PrefixLease.bytes(s.values()) / (double) bytes(s.values());
+        yield copies(OF_SERVER * Math.min(0.5, share));
+      }
       default -> 0;
     };
   }

@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param time virtual seconds
  * @param sequence breaks ties between simultaneous events, in the order of scheduling
- * @param target the participant concerned
  * @param life the only incarnation of the target that receives the event; 0 for any. Checkpoints
  *     store this name
- * @param what what will happen
  */
 public record ScheduledEvent(double time, long sequence, PeerId target, int life, What what)
     implements Comparable<ScheduledEvent> {

@@ -249,9 +249,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     Require.state(
         atRest(), "the simulation holds updates at t=%s (expected none); save it at rest", now);
     Require.state(plan.faults().isEmpty(), "a simulation with faults cannot be saved");
-    if (plan.lines() != null) {
-      throw new IllegalStateException("a simulation with shared lines cannot be saved");
-    }
+    Require.state(plan.lines() == null, "a simulation with shared lines cannot be saved");
     List<SimulationState.WorkerSnapshot> workers = new ArrayList<>();
     for (SimulatedNode<ServerWorker> n : nodes) {
       workers.add(
@@ -262,13 +260,12 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
               n.loaded == null ? null : n.loaded.vector(),
               n.setup().trainer().liveState()));
     }
-    List<ScheduledEvent> pending = new ArrayList<>();
-    for (ScheduledEvent p : queue) {
-      if (!(p.what() instanceof ScheduledEvent.Timer t) || node(p.target()).current(t)) {
-        pending.add(p);
-      }
-    }
-    pending.sort(null);
+    List<ScheduledEvent> pending =
+        queue.stream()
+            .filter(
+                p -> !(p.what() instanceof ScheduledEvent.Timer t) || node(p.target()).current(t))
+            .sorted()
+            .toList();
     return new SimulationState(
         now,
         sequence,

@@ -1,5 +1,6 @@
 package org.estafette.simulation;
 
+import java.util.function.Consumer;
 import org.estafette.algorithm.DirectShare;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
@@ -20,8 +21,8 @@ final class SimulatedNetwork {
   /** Null if transfers share nothing. */
   final @Nullable SharedLines lines;
 
-  private long pushBytes;
-  private long answerBytes;
+  long pushBytes;
+  long answerBytes;
 
   SimulatedNetwork(Simulator<?> simulator) {
     this.simulator = simulator;
@@ -78,51 +79,30 @@ final class SimulatedNetwork {
       return;
     }
     boolean twice = repeated;
-    Runnable passLink = () -> passLink(to, incarnation, message, delay, impairment, twice);
+    Runnable passLink =
+        () -> {
+          double at = simulator.now + delay + impairment.delay();
+          if (twice) {
+            duplicate(simulator.now + 2 * delay + impairment.delay(), to, incarnation, message);
+          }
+          if (impairment.twice()) {
+            duplicate(at + impairment.duplicateDelay(), to, incarnation, message);
+          }
+          simulator.schedule(at, to, incarnation, new ScheduledEvent.Arrival(message));
+        };
     // Nobody takes the bytes for a dead receiver, so they load no line.
     if (lines == null || !simulator.node(to).live) {
       passLink.run();
       return;
     }
-    lines.begin(
-        simulator.now,
-        from.id,
-        to,
-        new SharedLines.Transfer(
-            Link.tensorBytes(message),
-            passLink,
-            why -> {
-              if (message instanceof Update update) {
-                lose(to, update, why);
-              }
-            }));
-  }
-
-  private void passLink(
-      PeerId to,
-      int incarnation,
-      Message message,
-      double delay,
-      ActiveFaults.Impairment impairment,
-      boolean repeated) {
-    double at = simulator.now + delay + impairment.delay();
-    if (message instanceof Update update) {
-      if (repeated) {
-        duplicate(simulator.now + 2 * delay + impairment.delay(), to, incarnation, update);
-      }
-      if (impairment.twice()) {
-        duplicate(at + impairment.duplicateDelay(), to, incarnation, update);
-      }
-    }
-    simulator.schedule(at, to, incarnation, new ScheduledEvent.Arrival(message));
-  }
-
-  long pushBytes() {
-    return pushBytes;
-  }
-
-  long answerBytes() {
-    return answerBytes;
+    Consumer<String> broken =
+        why -> {
+          if (message instanceof Update update) {
+            lose(to, update, why);
+          }
+        };
+    long bytes = Link.tensorBytes(message);
+    lines.begin(simulator.now, from.id, to, new SharedLines.Transfer(bytes, passLink, broken));
   }
 
   /** Discards an update that will not arrive. */
@@ -131,17 +111,17 @@ final class SimulatedNetwork {
     update.discard();
   }
 
-  private void duplicate(double at, PeerId to, int incarnation, Update update) {
+  private void duplicate(double at, PeerId to, int incarnation, Message message) {
     Update copy =
-        switch (update) {
+        switch (message) {
           case PseudoGradient p -> p.with(p.delta().retain());
           case NeighbourModel m -> new NeighbourModel(m.header(), m.tag(), m.parameters().retain());
           case NeighbourShare s -> new NeighbourShare(s.header(), s.tag(), s.values().retain());
           case DirectShare s -> s.retain();
-          default -> null; // Workers ignore a repeated answer of the server.
+          default -> null; // Only updates are repeated, and workers would ignore an answer.
         };
     if (copy != null) {
-      simulator.history.duplicated(simulator.now, to, update);
+      simulator.history.duplicated(simulator.now, to, copy);
       simulator.schedule(at, to, incarnation, new ScheduledEvent.Arrival(copy));
     }
   }

@@ -10,7 +10,6 @@ import org.estafette.notice.Require;
  *
  * @param servers creates the first server and, after a failure, its replacements, each with the
  *     run's initial parameters
- * @param mailbox its mailbox policy
  * @param secondsPerUpdate time to process one update; others wait in the mailbox meanwhile
  * @param saveEvery seconds between two saved states; infinite for none
  */

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param losses which updates between workers are lost or duplicated; control messages always
  *     arrive
  * @param detection seconds after which the others, or the server, learn of a death
- * @param deaths workers that die
  * @param joins workers that join after the start
  * @param faults other faults to inject
  * @param lines which a message passes before its link; null if transfers share nothing
@@ -93,7 +92,6 @@ public record SimulationPlan(
    * A worker that dies.
    *
    * @param at virtual second
-   * @param slot which worker
    * @param downtime seconds until its replacement joins; infinite for none
    */
   public record Death(double at, int slot, double downtime) {}

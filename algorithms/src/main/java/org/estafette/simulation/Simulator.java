@@ -92,7 +92,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     for (SimulationPlan.Death d : plan.deaths()) {
       schedule(d.at(), PeerId.worker(d.slot()), 0, new ScheduledEvent.Death(d.downtime()));
     }
-    injector.schedule();
+    injector.schedule(plan.faults().faults());
     List<SimulatedNode<P>> first = new ArrayList<>(nodes);
     for (SimulationPlan.Join j : plan.joins()) {
       schedule(j.at(), PeerId.worker(j.slot()), 0, new ScheduledEvent.Rebirth());
@@ -143,13 +143,8 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
         c.then().run();
       } else if (now < node.freeFor(next.what())) {
         // A frozen or isolated node handles it later, in the same order.
-        queue.add(
-            new ScheduledEvent(
-                node.freeFor(next.what()),
-                next.sequence(),
-                next.target(),
-                next.life(),
-                next.what()));
+        double later = node.freeFor(next.what());
+        queue.add(new ScheduledEvent(later, next.sequence(), node.id, next.life(), next.what()));
       } else if (node.accepts(next)) {
         handle(node, next.what());
       } else {
@@ -354,12 +349,12 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
 
   /** Bytes of the tensors that workers have sent to the server. */
   public final long pushBytes() {
-    return network.pushBytes();
+    return network.pushBytes;
   }
 
   /** Bytes of the tensors that the server has sent to workers. */
   public final long answerBytes() {
-    return network.answerBytes();
+    return network.answerBytes;
   }
 
   /** What that machine's processor takes for an exchange, which is for two messages. */

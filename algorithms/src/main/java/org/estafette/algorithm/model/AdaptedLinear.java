@@ -205,11 +205,6 @@ final class AdaptedLinear extends Linear {
   }
 
   @Override
-  public boolean isTrained() {
-    return true;
-  }
-
-  @Override
   void backward(
       DeviceVector in,
       DeviceVector dOut,

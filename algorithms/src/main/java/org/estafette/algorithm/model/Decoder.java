@@ -30,11 +30,7 @@ public abstract class Decoder implements LanguageModel, Generator.Batching {
   /** Creates a decoder's forward and backward passes. */
   @FunctionalInterface
   protected interface PassesFactory {
-    /**
-     * Makes their layers, and allocates their activations.
-     *
-     * @param largest the largest pass
-     */
+    /** Makes their layers, and allocates their activations. */
     DecoderPasses create(DecoderWeights weights, PassShape largest, SliceAllocator allocator);
   }
 

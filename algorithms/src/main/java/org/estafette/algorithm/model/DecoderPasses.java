@@ -175,6 +175,13 @@ public abstract class DecoderPasses {
     device.decoder().lookupBackward(dAll, selection, dOut, selected, columns);
   }
 
+  /** Adds to the gradient of a bias, if there is one and anybody reads that. */
+  protected final void biasGradient(@Nullable Weight bias, DeviceVector d, int rows, int columns) {
+    if (bias != null && bias.wantsGradient()) {
+      device.biasGradient(bias.gradient(), d, rows, columns);
+    }
+  }
+
   /** {@link Device#attention} of a block, within each sequence or example. */
   protected final void attention(
       DeviceVector out, DeviceVector kept, DeviceVector qkv, PassShape shape, int layer) {

@@ -43,7 +43,6 @@ final class GptActivations {
   record Normed(DeviceVector out, DeviceVector mean, DeviceVector rstd) {}
 
   /**
-   * @param largest the largest pass
    * @param norm R×C: for the output of the last norm
    * @param gradients whether there is a backward pass
    * @param recompute whether a block keeps only its input, and is computed again for the gradient

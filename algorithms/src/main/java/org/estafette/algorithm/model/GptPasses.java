@@ -211,12 +211,6 @@ final class GptPasses extends DecoderPasses {
     }
   }
 
-  private void biasGradient(Weight bias, DeviceVector d, int rows, int width) {
-    if (bias.wantsGradient()) {
-      device.biasGradient(bias.gradient(), d, rows, width);
-    }
-  }
-
   /** From the gradient of a norm's output, in {@link #branch}, to that of the residual stream. */
   private void normBackward(
       GptActivations.Normed x, DeviceVector in, GptLayers.Norm w, int rows, boolean accumulate) {

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model;
 
+import java.util.Arrays;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.random.CounterRandom;
 
@@ -22,10 +23,7 @@ final class LayerTargets {
   LayerTargets(int[] widths, int batch, MlpConfig.Activation activation) {
     this.widths = widths;
     this.off = activation == MlpConfig.Activation.RELU ? 0 : -1;
-    int widest = 0;
-    for (int l = 1; l + 1 < widths.length; l++) {
-      widest = Math.max(widest, widths[l]);
-    }
+    int widest = Arrays.stream(widths, 1, widths.length - 1).max().orElse(0);
     this.rows = new float[batch * widest];
   }
 

@@ -11,7 +11,9 @@ public abstract class Linear {
   public abstract void forward(DeviceVector in, DeviceVector out, int rows);
 
   /** Whether it has parameters, whose gradient needs the input. */
-  public abstract boolean isTrained();
+  public boolean isTrained() {
+    return true;
+  }
 
   /**
    * Adds to the gradients of its parameters, for the rows of the latest forward pass.

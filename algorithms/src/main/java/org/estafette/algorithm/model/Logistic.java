@@ -82,8 +82,8 @@ public final class Logistic implements Classifier, InputGradients {
     device.fill(gradient, 0);
     device.multiply(false, true, n, 1, 2, a.logits, a.pick, false, a.scores);
     device.multiply(true, false, features, 1, n, a.rows, a.scores, false, gradient);
-    device.axpy((float) ridge, parameters, gradient);
-    return loss + 0.5 * ridge * device.squaredNorm(parameters);
+    addPenaltyGradient(parameters, gradient);
+    return loss + penalty(parameters);
   }
 
   @Override
@@ -103,9 +103,7 @@ public final class Logistic implements Classifier, InputGradients {
     forward(given, parameters, a);
     int n = given.size();
     int correct = accuracy.count(device, a.logits, given.labels(), 0, n, 2);
-    double loss =
-        device.crossEntropy(a.logits, a.targets, n, 2) / n
-            + 0.5 * ridge * device.squaredNorm(parameters);
+    double loss = device.crossEntropy(a.logits, a.targets, n, 2) / n + penalty(parameters);
     return new Score(loss, (double) correct / n);
   }
 

@@ -109,22 +109,30 @@ public final class Mlp implements Model, Classifier, InputGradients {
     int last = widths.length - 1;
     DeviceVector d = a.outputs[last];
     for (int l = last - 1; l >= 0; l--) {
-      device.biasGradient(g.biases[l], d, n, widths[l + 1]);
-      device.multiply(
-          true, false, widths[l + 1], widths[l], n, d, a.outputs[l], true, g.weights[l]);
+      addLayerGradient(d, g, a, l, n);
       if (l > 0) {
         DeviceVector below = a.gradients[l];
         device.multiply(false, false, n, widths[l], widths[l + 1], d, p.weights[l], false, below);
         if (head != null && l == last - 1) {
           head.addFeatureGradient(0, n, below);
         }
-        long count = (long) n * widths[l];
-        switch (config.activation()) {
-          case RELU -> device.reluBackward(below, a.outputs[l], count);
-          case TANH -> device.tanhBackward(below, a.outputs[l], count);
-        }
+        activationBackward(below, a, l, n);
         d = below;
       }
+    }
+  }
+
+  /** Adds to the gradients of layer l, from that of its output. */
+  private void addLayerGradient(DeviceVector d, Tensors g, Activations a, int l, int n) {
+    device.biasGradient(g.biases[l], d, n, widths[l + 1]);
+    device.multiply(true, false, widths[l + 1], widths[l], n, d, a.outputs[l], true, g.weights[l]);
+  }
+
+  /** Takes the gradient of the input of layer l back through its activation. */
+  private void activationBackward(DeviceVector d, Activations a, int l, int n) {
+    switch (config.activation()) {
+      case RELU -> device.reluBackward(d, a.outputs[l], (long) n * widths[l]);
+      case TANH -> device.tanhBackward(d, a.outputs[l], (long) n * widths[l]);
     }
   }
 
@@ -155,14 +163,9 @@ public final class Mlp implements Model, Classifier, InputGradients {
         device.upload(targets.of(l + 1, rows), 0, n * widths[l + 1], d);
         device.subtract(d, a.outputs[l + 1], d);
         device.scale(d, 1f / n);
-        switch (config.activation()) {
-          case RELU -> device.reluBackward(d, a.outputs[l + 1], d.length());
-          case TANH -> device.tanhBackward(d, a.outputs[l + 1], d.length());
-        }
+        activationBackward(d, a, l + 1, n);
       }
-      device.biasGradient(g.biases[l], d, n, widths[l + 1]);
-      device.multiply(
-          true, false, widths[l + 1], widths[l], n, d, a.outputs[l], true, g.weights[l]);
+      addLayerGradient(d, g, a, l, n);
     }
     return loss;
   }
@@ -279,10 +282,7 @@ public final class Mlp implements Model, Classifier, InputGradients {
       DeviceVector below = a.gradients[l];
       device.multiply(false, false, n, widths[l], widths[l + 1], d, p.weights[l], false, below);
       if (l > 0) {
-        switch (config.activation()) {
-          case RELU -> device.reluBackward(below, a.outputs[l], (long) n * widths[l]);
-          case TANH -> device.tanhBackward(below, a.outputs[l], (long) n * widths[l]);
-        }
+        activationBackward(below, a, l, n);
       }
       d = below;
     }

@@ -51,7 +51,6 @@ public interface ModelProvider extends MethodProvider {
    * The settings with which to create a model.
    *
    * @param device where the worker's state lives
-   * @param dataset the training data
    * @param batch samples of a step
    * @param context maximum tokens per sequence, for models of text
    * @param values of the options that {@link #methodInfo} declares

@@ -13,20 +13,9 @@ import org.estafette.notice.Require;
  * The layout of a model that the user's own processes train. Only they can initialize and evaluate
  * it.
  */
-public final class ProcessModel implements Model {
+public record ProcessModel(Layout layout) implements Model {
   /** Name of this kind of model, and of the data that goes with it. */
   public static final String KIND = "process";
-
-  private final Layout layout;
-
-  private ProcessModel(Layout layout) {
-    this.layout = layout;
-  }
-
-  @Override
-  public Layout layout() {
-    return layout;
-  }
 
   @Override
   public void initialize(Float32Vector parameters, long seed) {

@@ -7,7 +7,6 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.notice.Require;
-import org.estafette.notice.Texts;
 
 /**
  * A sum of quadratics with matrices passed in. A row of a batch names its term i by its label; its
@@ -38,10 +37,8 @@ public final class Quadratic implements Model {
     heights = new int[terms.size()];
     for (int i = 0; i < terms.size(); i++) {
       QuadraticTerm term = terms.get(i);
-      if (term.dimension() != dimension) {
-        throw new IllegalArgumentException(
-            Texts.format("term %d: dimension=%d (expected %d)", i, term.dimension(), dimension));
-      }
+      int own = term.dimension();
+      Require.argument(own == dimension, "term %d: dimension=%d (expected %d)", i, own, dimension);
       int height = term.b().length;
       plan.add("a" + i, height, dimension).add("b" + i, height);
       heights[i] = height;

@@ -136,11 +136,6 @@ final class ReplacedRows extends Linear {
   }
 
   @Override
-  public boolean isTrained() {
-    return true;
-  }
-
-  @Override
   void backward(
       DeviceVector in,
       DeviceVector dOut,

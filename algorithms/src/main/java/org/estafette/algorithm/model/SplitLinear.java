@@ -47,11 +47,6 @@ final class SplitLinear extends Linear {
   }
 
   @Override
-  public boolean isTrained() {
-    return true;
-  }
-
-  @Override
   void backward(
       DeviceVector in,
       DeviceVector dOut,

@@ -40,11 +40,6 @@ final class TrainedLinear extends Linear {
   }
 
   @Override
-  public boolean isTrained() {
-    return true;
-  }
-
-  @Override
   void backward(
       DeviceVector in,
       DeviceVector dOut,

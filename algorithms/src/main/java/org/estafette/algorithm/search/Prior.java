@@ -15,12 +15,8 @@ public record Prior(double low, double high, boolean logarithmic, boolean whole)
     Require.argument(
         low < high && Double.isFinite(high - low),
         "expected a finite lower end below a finite upper one");
-    if (logarithmic && low <= 0) {
-      throw new IllegalArgumentException("expected ends above 0 for a logarithmic range");
-    }
-    if (whole && (low % 1 != 0 || high % 1 != 0)) {
-      throw new IllegalArgumentException("expected whole numbers");
-    }
+    Require.argument(!logarithmic || low > 0, "expected ends above 0 for a logarithmic range");
+    Require.argument(!whole || (low % 1 == 0 && high % 1 == 0), "expected whole numbers");
   }
 
   public static Prior logUniform(double low, double high) {

@@ -57,19 +57,8 @@ public record AdamW(
     return on(device, runs(layout), x, g, moments);
   }
 
-  /** Steps on all tensors except those matching {@code without}. */
-  Step without(
-      Predicate<TensorSpec> without,
-      Device device,
-      Layout layout,
-      DeviceVector x,
-      DeviceVector g,
-      DeviceVector[] moments) {
-    return on(device, runs(layout, without), x, g, moments);
-  }
-
-  private Step on(
-      Device device, List<Run> runs, DeviceVector x, DeviceVector g, DeviceVector[] moments) {
+  /** Steps on these runs only. */
+  Step on(Device device, List<Run> runs, DeviceVector x, DeviceVector g, DeviceVector[] moments) {
     double[] decays = runs.stream().mapToDouble(Run::decay).toArray();
     DeviceVector[] parameters = cut(runs, x);
     DeviceVector[] gradients = cut(runs, g);
@@ -103,15 +92,10 @@ public record AdamW(
             new AdamStep(rate, beta1, beta2, epsilon, weightDecay, step, scale));
   }
 
-  /** Steps in float64 on all tensors except those matching {@code without}. Allocates. */
-  Step inFloat64(
-      Predicate<TensorSpec> without,
-      Layout layout,
-      Float64Vector x,
-      Float64Vector g,
-      List<FlatVector> moments) {
+  /** Steps in float64 on these runs only. Allocates. */
+  Step inFloat64(List<Run> runs, Float64Vector x, Float64Vector g, List<FlatVector> moments) {
     return (rate, step, scale) -> {
-      for (Run run : runs(layout, without)) {
+      for (Run run : runs) {
         FlatVector[] all = {x, moments.get(0), moments.get(1), g};
         Float64Vector[] part = new Float64Vector[all.length];
         for (int i = 0; i < all.length; i++) {
@@ -144,7 +128,8 @@ public record AdamW(
     return runs(layout, t -> false);
   }
 
-  private List<Run> runs(Layout layout, Predicate<TensorSpec> without) {
+  /** The runs of all tensors except those matching {@code without}. */
+  List<Run> runs(Layout layout, Predicate<TensorSpec> without) {
     List<Run> runs = new ArrayList<>();
     List<TensorSpec> tensors = layout.tensors();
     for (int i = 0; i < tensors.size(); i++) {

@@ -185,6 +185,6 @@ final class DeviceLosses implements Losses {
   }
 
   private static DeviceVector onDevice(FlatVector vector) {
-    return new DeviceVector(((Float32Vector) vector).address(), vector.length());
+    return TrainerMemory.inPlace((Float32Vector) vector);
   }
 }

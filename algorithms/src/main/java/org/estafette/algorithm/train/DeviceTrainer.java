@@ -542,8 +542,8 @@ public final class DeviceTrainer implements LocalTrainer {
     } else if (!into.equals(gradient)) {
       device.copy(gradient, into);
     }
-    uncovered.clear(
-        into); // The end of an overlap may have left rounding errors in the uncovered parameters.
+    // The end of an overlap may have left rounding errors in the uncovered parameters.
+    uncovered.clear(into);
     if (options.preparation() != null) {
       options.preparation().prepare(device, into, shard, shardStep);
     }
@@ -598,14 +598,14 @@ public final class DeviceTrainer implements LocalTrainer {
 
   @Override
   public TrainerState liveState() {
-    return memory.onHost()
-        ? TrainerState.of(
-            optimizerStep,
-            Arrays.stream(moments)
-                .<FlatVector>map(m -> Objects.requireNonNull(device.onHost(m)))
-                .toList(),
-            step)
-        : state();
+    if (!memory.onHost()) {
+      return state();
+    }
+    List<FlatVector> views =
+        Arrays.stream(moments)
+            .<FlatVector>map(m -> Objects.requireNonNull(device.onHost(m)))
+            .toList();
+    return TrainerState.of(optimizerStep, views, step);
   }
 
   @Override

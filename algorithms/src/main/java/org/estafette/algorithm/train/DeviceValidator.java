@@ -16,6 +16,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,10 +99,8 @@ public final class DeviceValidator implements LocalScorer {
   @Override
   public void load(Float32Vector from) {
     long length = model.layout().length();
-    if (from.length() != length) {
-      throw new IllegalArgumentException(
-          "parameters: length=" + from.length() + " (expected " + length + ")");
-    }
+    Require.argument(
+        from.length() == length, "parameters: length=%s (expected %s)", from.length(), length);
     if (plan.copy() == 0) {
       loaded = from;
       parameters = TrainerMemory.inPlace(from);

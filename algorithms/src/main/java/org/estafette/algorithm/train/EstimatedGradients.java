@@ -56,24 +56,13 @@ public record EstimatedGradients(InnerOptimizer optimizer, PortableOptimizer sou
       DeviceVector work,
       Losses losses) {
     int own = optimizer.moments();
+    DeviceVector[] ownMoments = Arrays.copyOf(moments, own);
+    DeviceVector[] rest = Arrays.copyOfRange(moments, own, moments.length);
     long first = source.workspace(layout);
+    DeviceVector ownWork = work.slice(first, work.length() - first);
     return new Steps(
-        optimizer.on(
-            device,
-            layout,
-            x,
-            gradient,
-            Arrays.copyOf(moments, own),
-            work.slice(first, work.length() - first),
-            losses),
-        source.on(
-            device,
-            layout,
-            x,
-            gradient,
-            Arrays.copyOfRange(moments, own, moments.length),
-            work.slice(0, first),
-            losses));
+        optimizer.on(device, layout, x, gradient, ownMoments, ownWork, losses),
+        source.on(device, layout, x, gradient, rest, work.slice(0, first), losses));
   }
 
   @Override

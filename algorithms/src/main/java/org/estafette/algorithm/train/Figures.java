@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.estafette.notice.Texts;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,15 +48,12 @@ public final class Figures {
 
   /** Checks a name that is added to so many others. */
   static void check(String name, int others) {
-    if (!isName(name)) {
-      throw new IllegalArgumentException(
-          "a figure is named \"" + name + "\" (expected " + NAMES + "): rename it");
-    }
-    if (others >= MOST) {
-      throw new IllegalArgumentException(
-          Texts.format(
-              "the figure \"%s\" is one too many (expected at most %s names): report fewer",
-              name, MOST));
-    }
+    Require.argument(
+        isName(name), "a figure is named \"%s\" (expected %s): rename it", name, NAMES);
+    Require.argument(
+        others < MOST,
+        "the figure \"%s\" is one too many (expected at most %s names): report fewer",
+        name,
+        MOST);
   }
 }

@@ -8,6 +8,7 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
+import org.estafette.notice.Require;
 
 /**
  * Gradient statistics at one point, for choosing batch sizes, delays and learning rates.
@@ -38,13 +39,11 @@ public record GradientReport(GradientNoise noise, double sharpness) {
       Batch batch = data.newBatch(batchSize);
       double[] weights = weights(model, data, batch, batches);
       long filled = Arrays.stream(weights).filter(weight -> weight > 0).count();
-      if (filled < 2) {
-        throw new IllegalArgumentException(
-            "the validation data fills "
-                + filled
-                + " batch (expected at least 2, to compare their gradients): use more data or a"
-                + " smaller model.batch");
-      }
+      Require.argument(
+          filled >= 2,
+          "the validation data fills %s batch (expected at least 2, to compare their gradients):"
+              + " use more data or a smaller model.batch",
+          filled);
       double meanSquare = mean(device, model, data, batch, parameters, gradient, mean, weights);
       double square = device.squaredNorm(mean);
       double length = InnerOptimizers.DIFFERENCE * Math.sqrt(n / square);

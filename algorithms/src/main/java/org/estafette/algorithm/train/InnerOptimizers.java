@@ -2,6 +2,7 @@ package org.estafette.algorithm.train;
 
 import org.estafette.algorithm.method.Option;
 import org.estafette.memory.FlatVector;
+import org.estafette.notice.Require;
 
 /** Code shared by the inner optimizers. */
 public final class InnerOptimizers {
@@ -21,21 +22,16 @@ public final class InnerOptimizers {
   private InnerOptimizers() {}
 
   public static void atLeastZero(String name, double value) {
-    if (!(value >= 0)) {
-      throw new IllegalArgumentException(name + "=" + value + " (expected >= 0)");
-    }
+    Require.argument(value >= 0, "%s=%s (expected >= 0)", name, value);
   }
 
   public static void aboveZero(String name, double value) {
-    if (!(value > 0 && value < Double.POSITIVE_INFINITY)) {
-      throw new IllegalArgumentException(name + "=" + value + " (expected > 0 and finite)");
-    }
+    Require.argument(
+        value > 0 && Double.isFinite(value), "%s=%s (expected > 0 and finite)", name, value);
   }
 
   public static void belowOne(String name, double value) {
-    if (!(value >= 0 && value < 1)) {
-      throw new IllegalArgumentException(name + "=" + value + " (expected in [0, 1))");
-    }
+    Require.argument(value >= 0 && value < 1, "%s=%s (expected in [0, 1))", name, value);
   }
 
   /** g ← scale·g + weightDecay·x. */

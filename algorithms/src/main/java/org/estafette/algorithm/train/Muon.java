@@ -2,7 +2,6 @@ package org.estafette.algorithm.train;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.estafette.algorithm.method.MethodInfo;
@@ -64,10 +63,6 @@ public record Muon(
     InnerOptimizers.aboveZero("period", period);
   }
 
-  public static Muon withDefaults(double weightDecay) {
-    return Provider.of(OptionValues.of(Provider.OPTIONS, Map.of("weight-decay", weightDecay)));
-  }
-
   @Override
   public int moments() {
     return others.moments();
@@ -117,7 +112,7 @@ public record Muon(
       DeviceVector[] moments,
       DeviceVector work,
       Losses losses) {
-    Step rest = others.without(tensors(layout)::contains, device, layout, x, g, moments);
+    Step rest = others.on(device, others.runs(layout, tensors(layout)::contains), x, g, moments);
     Orthogonalizer orthogonalizer = new Orthogonalizer(device, form, matrices(layout), work);
     Hidden[] hidden =
         layout.hidden().stream()
@@ -185,7 +180,7 @@ public record Muon(
 
   @Override
   public Step inFloat64(Layout layout, Float64Vector x, Float64Vector g, List<FlatVector> moments) {
-    Step rest = others.inFloat64(tensors(layout)::contains, layout, x, g, moments);
+    Step rest = others.inFloat64(others.runs(layout, tensors(layout)::contains), x, g, moments);
     return (rate, step, gradientScale) -> {
       rest.apply(rate, step, gradientScale);
       for (int i = 0; i < layout.hidden().size(); i++) {
@@ -237,30 +232,23 @@ public record Muon(
             Range.within(1, 100),
             "Hidden matrices take turns: each moves every N steps, N times as far.");
 
-    private static final List<Option<?>> OPTIONS =
-        List.of(
-            Momentum.DECAY,
-            ITERATIONS,
-            PERIOD,
-            AdamW.Provider.BETA1,
-            AdamW.Provider.BETA2,
-            AdamW.Provider.EPSILON,
-            WEIGHT_DECAY);
-
     @Override
     public MethodInfo methodInfo() {
       return MethodInfo.of(
           "muon",
           "Orthogonalised momentum for hidden matrices, AdamW for the rest.",
-          OPTIONS.toArray(Option<?>[]::new));
+          Momentum.DECAY,
+          ITERATIONS,
+          PERIOD,
+          AdamW.Provider.BETA1,
+          AdamW.Provider.BETA2,
+          AdamW.Provider.EPSILON,
+          WEIGHT_DECAY);
     }
 
     @Override
     public InnerOptimizer create(OptionValues options) {
-      return of(options);
-    }
 
-    private static Muon of(OptionValues options) {
       return new Muon(
           options.get(Momentum.DECAY),
           false,

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.train;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,17 +45,14 @@ final class Orthogonalizer {
     long from = 2 * largest;
     for (int side : sides(matrices)) {
       long size = Squares.elements(side);
-      squares.put(side, new Squares(device, side, work.slice(from, size)));
+      squares.put(side, new Squares(side, work.slice(from, size)));
       from += size;
     }
   }
 
   static long workspace(List<HiddenMatrix> matrices) {
-    long elements = 2 * largest(matrices);
-    for (int side : sides(matrices)) {
-      elements += Squares.elements(side);
-    }
-    return elements;
+    return 2 * largest(matrices)
+        + Arrays.stream(sides(matrices)).mapToLong(Squares::elements).sum();
   }
 
   private static long largest(List<HiddenMatrix> matrices) {
@@ -91,7 +89,7 @@ final class Orthogonalizer {
       return () -> {
         device.copyBlock(source, matrix.stride(), input, n, n, n);
         device.normalize(input, epsilon);
-        DeviceVector result = small.iterate(device, iterations, input, spare);
+        DeviceVector result = small.iterate(input, spare);
         device.scale(result, (float) factor);
         device.copyBlock(result, n, target, matrix.stride(), n, n);
       };
@@ -101,7 +99,7 @@ final class Orthogonalizer {
       device.normalize(input, epsilon);
       int inner = wide ? columns : rows;
       device.multiplyInFloat32(!wide, wide, n, n, inner, input, input, small.s);
-      DeviceVector q = small.iterate(device, iterations);
+      DeviceVector q = small.iterate();
       device.scale(q, (float) factor);
       device.multiplyInFloat32(
           false, false, rows, columns, n, wide ? q : input, wide ? input : q, out);
@@ -110,7 +108,7 @@ final class Orthogonalizer {
   }
 
   /** Matrices of n × n elements. */
-  private static final class Squares {
+  private final class Squares {
     private static final int COUNT = 5;
 
     final int n;
@@ -124,7 +122,7 @@ final class Orthogonalizer {
       return COUNT * alignToLine((long) n * n);
     }
 
-    Squares(Device device, int n, DeviceVector work) {
+    Squares(int n, DeviceVector work) {
       this.n = n;
       int size = Math.multiplyExact(n, n);
       long stride = alignToLine(size);
@@ -141,14 +139,13 @@ final class Orthogonalizer {
     }
 
     /** Returns the result for a square matrix, in one of the two vectors. */
-    DeviceVector iterate(
-        Device device, Quintic[] iterations, DeviceVector matrix, DeviceVector spare) {
+    DeviceVector iterate(DeviceVector matrix, DeviceVector spare) {
       DeviceVector x = matrix;
       DeviceVector next = spare;
       for (Quintic f : iterations) {
         device.multiplyInFloat32(false, true, n, n, n, x, x, s);
-        polynomial(device, f);
-        multiply(device, p, x, next);
+        polynomial(f);
+        multiply(p, x, next);
         DeviceVector last = x;
         x = next;
         next = last;
@@ -157,36 +154,36 @@ final class Orthogonalizer {
     }
 
     /** P for the current S. */
-    private void polynomial(Device device, Quintic f) {
-      multiply(device, s, s, p);
+    private void polynomial(Quintic f) {
+      multiply(s, s, p);
       device.scale(p, (float) f.c());
       device.axpy((float) f.b(), s, p);
       device.axpy((float) f.a(), identity, p);
     }
 
     /** Returns Q for the given S, which is overwritten. */
-    DeviceVector iterate(Device device, Quintic[] iterations) {
+    DeviceVector iterate() {
       DeviceVector product = q;
       DeviceVector free = spare;
       for (int i = 0; i < iterations.length; i++) {
-        polynomial(device, iterations[i]);
+        polynomial(iterations[i]);
         if (i == 0) {
           device.copy(p, product);
         } else {
-          multiply(device, p, product, free);
+          multiply(p, product, free);
           DeviceVector last = product;
           product = free;
           free = last;
         }
         if (i + 1 < iterations.length) {
-          multiply(device, p, s, free);
-          multiply(device, free, p, s);
+          multiply(p, s, free);
+          multiply(free, p, s);
         }
       }
       return product;
     }
 
-    private void multiply(Device device, DeviceVector a, DeviceVector b, DeviceVector to) {
+    private void multiply(DeviceVector a, DeviceVector b, DeviceVector to) {
       device.multiplyInFloat32(false, false, n, n, n, a, b, to);
     }
   }

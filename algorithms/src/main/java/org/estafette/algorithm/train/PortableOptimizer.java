@@ -81,7 +81,24 @@ public interface PortableOptimizer extends InnerOptimizer {
       DeviceVector[] moments,
       DeviceVector work,
       Losses losses) {
-    return OnDevice.prepare(this, device, layout, x, gradient, moments, work, losses);
+    List<DeviceVector> all = new ArrayList<>(List.of(gradient, x));
+    all.addAll(List.of(moments));
+    if (device.onHost(x) == null) {
+      return new OnDevice(this, device, layout, all, losses);
+    }
+    for (int i = 0; i < scratch(); i++) {
+      all.add(work.slice(i * layout.length(), layout.length()));
+    }
+    List<FlatVector> views =
+        all.stream().<FlatVector>map(v -> Objects.requireNonNull(device.onHost(v))).toList();
+    return on(vectors(layout, views, moments.length, losses));
+  }
+
+  /** Names the gradient, the parameters, that many moments, and the scratch vectors after them. */
+  private static Vectors vectors(Layout layout, List<FlatVector> all, int moments, Losses losses) {
+    List<FlatVector> scratch = all.subList(2 + moments, all.size());
+    return new Vectors(
+        layout, all.get(1), all.get(0), all.subList(2, 2 + moments), scratch, losses);
   }
 
   @Override
@@ -118,7 +135,7 @@ public interface PortableOptimizer extends InnerOptimizer {
     private final Step step;
 
     /** The device's vectors and their copies on the host, pairwise. */
-    private final List<DeviceVector> onDevice = new ArrayList<>();
+    private final List<DeviceVector> onDevice;
 
     private final List<Float32Vector> hostCopies = new ArrayList<>();
 
@@ -126,55 +143,15 @@ public interface PortableOptimizer extends InnerOptimizer {
         PortableOptimizer optimizer,
         Device device,
         Layout layout,
-        DeviceVector x,
-        DeviceVector gradient,
-        DeviceVector[] moments,
+        List<DeviceVector> onDevice,
         Losses losses) {
       this.device = device;
-      onDevice.add(gradient);
-      onDevice.add(x);
-      onDevice.addAll(List.of(moments));
+      this.onDevice = onDevice;
       for (int i = 0; i < optimizer.hostCopies(); i++) {
         hostCopies.add(Float32Vector.allocate(layout.length()));
       }
       this.step =
-          optimizer.on(
-              new Vectors(
-                  layout,
-                  hostCopies.get(1),
-                  hostCopies.get(0),
-                  List.copyOf(hostCopies.subList(2, onDevice.size())),
-                  List.copyOf(hostCopies.subList(onDevice.size(), hostCopies.size())),
-                  losses));
-    }
-
-    private static Step prepare(
-        PortableOptimizer optimizer,
-        Device device,
-        Layout layout,
-        DeviceVector x,
-        DeviceVector gradient,
-        DeviceVector[] moments,
-        DeviceVector work,
-        Losses losses) {
-      Float32Vector direct = device.onHost(x);
-      if (direct == null) {
-        return new OnDevice(optimizer, device, layout, x, gradient, moments, losses);
-      }
-      List<FlatVector> kept = new ArrayList<>();
-      for (DeviceVector moment : moments) {
-        kept.add(view(device, moment));
-      }
-      List<FlatVector> scratch = new ArrayList<>();
-      for (int i = 0; i < optimizer.scratch(); i++) {
-        scratch.add(view(device, work.slice(i * layout.length(), layout.length())));
-      }
-      return optimizer.on(
-          new Vectors(layout, direct, view(device, gradient), kept, scratch, losses));
-    }
-
-    private static Float32Vector view(Device device, DeviceVector vector) {
-      return Objects.requireNonNull(device.onHost(vector));
+          optimizer.on(vectors(layout, List.copyOf(hostCopies), onDevice.size() - 2, losses));
     }
 
     private void fetch() {

@@ -12,16 +12,7 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 
 /** The losses of single samples, as validation would measure them. */
-final class SampleLosses {
-  private final Dataset data;
-  private final ChosenSamples samples;
-  private final int batchSize;
-
-  SampleLosses(Dataset data, ChosenSamples samples, int batchSize) {
-    this.data = data;
-    this.samples = samples;
-    this.batchSize = batchSize;
-  }
+record SampleLosses(Dataset data, ChosenSamples samples, int batchSize) {
 
   /** Adds the loss of each sample to its score, until it is interrupted. */
   void add(

@@ -15,9 +15,8 @@ public enum StepScale {
       return Double.NaN;
     }
     double peak = 0;
-    for (double step = steps;
-        step > 0.5;
-        step *= 0.8) { // A geometric series samples the warm-up densely.
+    // A geometric series samples the warm-up densely.
+    for (double step = steps; step > 0.5; step *= 0.8) {
       peak = Math.max(peak, rate.at(step));
     }
     return peak;

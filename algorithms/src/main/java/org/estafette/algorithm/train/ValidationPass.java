@@ -1,11 +1,11 @@
 package org.estafette.algorithm.train;
 
-import java.util.Arrays;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.SampleBatches;
 import org.estafette.algorithm.data.StoredRows;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
@@ -155,35 +155,19 @@ public final class ValidationPass {
   }
 
   private Batch first(int count) {
-    return switch (batch) {
-      case Batch.Tokens t ->
-          new Batch.Tokens(
-              count,
-              t.length(),
-              Arrays.copyOf(t.inputs(), count * t.length()),
-              Arrays.copyOf(t.targets(), count * t.length()));
-      case Batch.Rows r ->
-          new Batch.Rows(
-              count,
-              r.width(),
-              Arrays.copyOf(r.features(), count * r.width()),
-              Arrays.copyOf(r.labels(), count));
-    };
+    Batch first =
+        switch (batch) {
+          case Batch.Tokens t -> Batch.Tokens.of(count, t.length());
+          case Batch.Rows r -> Batch.Rows.of(count, r.width());
+        };
+    SampleBatches.copyRows(batch, 0, first, 0, count);
+    return first;
   }
 
   /** Overwrites the samples from {@code from} on with the first. */
   private void repeatFirst(int from) {
     for (int i = from; i < batch.size(); i++) {
-      switch (batch) {
-        case Batch.Tokens t -> {
-          System.arraycopy(t.inputs(), 0, t.inputs(), i * t.length(), t.length());
-          System.arraycopy(t.targets(), 0, t.targets(), i * t.length(), t.length());
-        }
-        case Batch.Rows r -> {
-          System.arraycopy(r.features(), 0, r.features(), i * r.width(), r.width());
-          r.labels()[i] = r.labels()[0];
-        }
-      }
+      SampleBatches.copyRows(batch, 0, batch, i, 1);
     }
   }
 }

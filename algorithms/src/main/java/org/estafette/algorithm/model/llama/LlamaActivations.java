@@ -50,7 +50,6 @@ final class LlamaActivations {
   private final long rows;
 
   /**
-   * @param largest the largest pass
    * @param gradients whether there is a backward pass
    */
   LlamaActivations(
@@ -100,6 +99,14 @@ final class LlamaActivations {
    */
   record PostNorm(DeviceVector in, DeviceVector rstd) {}
 
+  /**
+   * What the norm of queries or keys keeps for its gradient; empty if there is no such norm.
+   *
+   * @param count the norms in a row
+   * @param width the elements that each spans
+   */
+  record HeadNorm(DeviceVector in, DeviceVector rstd, int count, int width) {}
+
   /** One transformer block. The outputs of its norms are made again where they are needed. */
   final class Block {
     /** R×C: the input of the block. */
@@ -110,12 +117,8 @@ final class LlamaActivations {
     /** R × queries, keys and values. */
     final DeviceVector qkv;
 
-    /** Queries and keys before their norms, if there are any. */
-    final DeviceVector queries;
-
-    final DeviceVector keys;
-    final DeviceVector queryRstd;
-    final DeviceVector keyRstd;
+    final HeadNorm queries;
+    final HeadNorm keys;
     final DeviceVector kept;
 
     /** R × width of all heads. */
@@ -146,17 +149,15 @@ final class LlamaActivations {
     private Block(LlamaLayers.Block layers, Keeping keeping, long attentionKept) {
       LlamaConfig.Attention a = config.attention();
       long width = rows * config.width();
-      long normed = a.normed() ? rows : 0;
+
       long after = config.variant().norms().after() ? rows : 0;
       boolean own = layers.isReached && keeping == Keeping.ALL;
       long narrow = layers.isReached && keeping == Keeping.PRODUCTS ? rows : 0;
       in = allocator.ownOrShared(layers.isReached, "in", width);
       rstd1 = allocator.ownOrShared(own, "rstd1", rows);
       qkv = allocator.ownOrShared(own, "qkv", rows * a.inputWidth());
-      queries = allocator.ownOrShared(own, "queries", normed * a.width());
-      keys = allocator.ownOrShared(own, "keys", normed * a.keyWidth());
-      queryRstd = allocator.ownOrShared(own, "queryRstd", normed * a.heads());
-      keyRstd = allocator.ownOrShared(own, "keyRstd", normed * a.keyHeads());
+      queries = headNorm(own, "queries", a.heads(), config.queryNormWidth());
+      keys = headNorm(own, "keys", a.keyHeads(), config.keyNormWidth());
       kept = allocator.ownOrShared(own || narrow > 0, "kept", attentionKept);
       attended = allocator.ownOrShared(own, "attended", rows * a.width());
       middle = allocator.ownOrShared(own, "middle", width);
@@ -175,6 +176,14 @@ final class LlamaActivations {
 
     private DeviceVector halves(long count) {
       return allocator.next(Math.ceilDiv(count, 2));
+    }
+
+    private HeadNorm headNorm(boolean own, String name, int heads, int span) {
+      long normed = config.attention().normed() ? rows : 0;
+      int width = heads * config.attention().headWidth();
+      DeviceVector input = allocator.ownOrShared(own, name, normed * width);
+      DeviceVector rstd = allocator.ownOrShared(own, name + " rstd", normed * heads);
+      return new HeadNorm(input, rstd, width / span, span);
     }
 
     private PostNorm postNorm(boolean own, String name, long count) {

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of a model like Llama.
  *
- * @param vocabulary vocabulary size
  * @param width embedding width, C
  * @param inner hidden width of a block's feed-forward network
  * @param attention of all blocks
@@ -46,7 +45,6 @@ public record LlamaConfig(
   /**
    * Attention of a block.
    *
-   * @param heads number of heads
    * @param keyHeads number of key-value heads, which the query heads share
    * @param headWidth elements of a query, key or value, an even number
    * @param bias whether queries, keys and values have biases

@@ -182,7 +182,10 @@ final class LlamaPasses extends DecoderPasses {
     LlamaConfig.Attention attention = config.attention();
     product(w.attention, normed, x.qkv, x.savedQkv, shape.rows(), attention.inputWidth());
     addBias(x.qkv, w.attentionBias, shape.rows(), attention.inputWidth());
-    headNorms(w, x, shape.rows());
+    if (w.queryNorm != null && w.keyNorm != null) {
+      headNorm(x.qkv, x.queries, w.queryNorm, shape.rows());
+      headNorm(keysAndValues(x.qkv), x.keys, w.keyNorm, shape.rows());
+    }
     rotate(x.qkv, l, shape, cache == null ? 0 : cache.tokens(), false);
     if (cache != null) {
       cache.attend(l, x.attended, x.kept, x.qkv, shape.block(l));
@@ -205,34 +208,9 @@ final class LlamaPasses extends DecoderPasses {
     }
   }
 
-  /** The norms of queries and keys. */
-  private void headNorms(LlamaLayers.Block w, LlamaActivations.Block x, int r) {
-    if (w.queryNorm != null && w.keyNorm != null) {
-      LlamaConfig.Attention attention = config.attention();
-      int row = attention.inputWidth();
-      int q = config.queryNormWidth();
-      int k = config.keyNormWidth();
-      ops.headNorm(
-          x.qkv,
-          x.queries,
-          x.queryRstd,
-          w.queryNorm.values(),
-          r,
-          row,
-          attention.width() / q,
-          q,
-          epsilon);
-      ops.headNorm(
-          keysAndValues(x.qkv),
-          x.keys,
-          x.keyRstd,
-          w.keyNorm.values(),
-          r,
-          row,
-          attention.keyWidth() / k,
-          k,
-          epsilon);
-    }
+  private void headNorm(DeviceVector heads, LlamaActivations.HeadNorm x, Weight gamma, int r) {
+    int row = config.attention().inputWidth();
+    ops.headNorm(heads, x.in(), x.rstd(), gamma.values(), r, row, x.count(), x.width(), epsilon);
   }
 
   /**
@@ -327,15 +305,12 @@ final class LlamaPasses extends DecoderPasses {
     int r = shape.rows();
     attentionBackward(a.dQkv, a.dAttended, x.attended, x.kept, x.qkv, a.scratch, shape, l);
     rotate(a.dQkv, l, shape, 0, true);
-    headNormsBackward(w, x, r);
+    if (w.queryNorm != null && w.keyNorm != null) {
+      headNormBackward(a.dQkv, x.queries, w.queryNorm, r);
+      headNormBackward(keysAndValues(a.dQkv), x.keys, w.keyNorm, r);
+    }
     biasGradient(w.attentionBias, a.dQkv, r, attention.inputWidth());
     joinBackward(w.attention, a.dQkv, x.in, x.rstd1, w.norm1, w.trainsBeforeAttention, r);
-  }
-
-  private void biasGradient(@Nullable Weight bias, DeviceVector d, int rows, int width) {
-    if (bias != null && bias.wantsGradient()) {
-      device.biasGradient(bias.gradient(), d, rows, width);
-    }
   }
 
   private void normBackward(
@@ -392,33 +367,9 @@ final class LlamaPasses extends DecoderPasses {
     }
   }
 
-  /** Backpropagates through the norms of queries and keys. */
-  private void headNormsBackward(LlamaLayers.Block w, LlamaActivations.Block x, int r) {
-    if (w.queryNorm != null && w.keyNorm != null) {
-      LlamaConfig.Attention attention = config.attention();
-      int row = attention.inputWidth();
-      int q = config.queryNormWidth();
-      int k = config.keyNormWidth();
-      ops.headNormBackward(
-          a.dQkv,
-          w.queryNorm.gradient(),
-          x.queries,
-          x.queryRstd,
-          w.queryNorm.values(),
-          r,
-          row,
-          attention.width() / q,
-          q);
-      ops.headNormBackward(
-          keysAndValues(a.dQkv),
-          w.keyNorm.gradient(),
-          x.keys,
-          x.keyRstd,
-          w.keyNorm.values(),
-          r,
-          row,
-          attention.keyWidth() / k,
-          k);
-    }
+  private void headNormBackward(DeviceVector d, LlamaActivations.HeadNorm x, Weight gamma, int r) {
+    int row = config.attention().inputWidth();
+    ops.headNormBackward(
+        d, gamma.gradient(), x.in(), x.rstd(), gamma.values(), r, row, x.count(), x.width());
   }
 }

@@ -61,15 +61,13 @@ public final class LlamaProvider implements ModelProvider {
 
   /** Layers, width and heads of a size. */
   private record Size(int layers, int width, int heads) {
-    static final Map<String, Size> ALL = sizes();
+    static final Map<String, Size> ALL = new LinkedHashMap<>();
 
-    private static Map<String, Size> sizes() {
-      Map<String, Size> sizes = new LinkedHashMap<>();
-      sizes.put("20m", new Size(6, 256, 4));
-      sizes.put("60m", new Size(3, 896, 16));
-      sizes.put("150m", new Size(12, 896, 16));
-      sizes.put("400m", new Size(12, 1536, 12));
-      return Collections.unmodifiableMap(sizes);
+    static {
+      ALL.put("20m", new Size(6, 256, 4));
+      ALL.put("60m", new Size(3, 896, 16));
+      ALL.put("150m", new Size(12, 896, 16));
+      ALL.put("400m", new Size(12, 1536, 12));
     }
   }
 

@@ -9,7 +9,6 @@ package org.estafette.algorithm.model.llama;
  * @param gate the activation in the feed-forward network
  * @param fused whether queries, keys and values are stored as one matrix, and so are gate and up
  * @param rotatedShare the share of a head that is rotated, from its start
- * @param scales constant factors
  */
 public record LlamaVariant(
     Norms norms,
@@ -54,7 +53,6 @@ public record LlamaVariant(
    * @param embedding of the tokens' vectors
    * @param scores of the attention scores, on top of the usual 1/√headWidth
    * @param branches of each branch, as it joins the residual stream
-   * @param logits of the logits
    */
   public record Scales(double embedding, double scores, double branches, double logits) {
     public static final Scales NONE = new Scales(1, 1, 1, 1);

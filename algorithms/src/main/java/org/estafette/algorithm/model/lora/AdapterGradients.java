@@ -28,8 +28,8 @@ final class AdapterGradients implements AdapterBackward, FrozenProducts {
   /** Rows × outputs of one of several matrices. */
   private final DeviceVector columns;
 
-  private AdapterMatrices parameters;
-  private AdapterMatrices gradient;
+  private AdapterMatrices parameters = AdapterMatrices.NONE;
+  private AdapterMatrices gradient = AdapterMatrices.NONE;
 
   AdapterGradients(Device device, LanguageModel base, LoraLayout layout, SliceAllocator allocator) {
     this.device = device;
@@ -45,8 +45,6 @@ final class AdapterGradients implements AdapterBackward, FrozenProducts {
     }
     narrow = allocator.next(base.tokensAtOnce() * rank);
     columns = allocator.next(base.tokensAtOnce() * widest);
-    parameters = AdapterMatrices.NONE;
-    gradient = AdapterMatrices.NONE;
   }
 
   @Override

@@ -6,17 +6,12 @@ import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 
-/** Adds adapters to matrices on a device. */
-public final class Adapters {
-  private final Device device;
-
-  /** A, scaled. */
-  private final DeviceVector scaled;
-
-  Adapters(Device device, DeviceVector scaled) {
-    this.device = device;
-    this.scaled = scaled;
-  }
+/**
+ * Adds adapters to matrices on a device.
+ *
+ * @param scaled working space for A, scaled
+ */
+public record Adapters(Device device, DeviceVector scaled) {
 
   /** Elements of working space. */
   static long workspace(LoraLayout layout) {

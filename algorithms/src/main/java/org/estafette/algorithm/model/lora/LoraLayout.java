@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import org.estafette.algorithm.model.Adaptation;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.InitialValues;
+import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.Layout;
@@ -228,6 +229,16 @@ public final class LoraLayout {
 
   List<Copy> copies() {
     return copies;
+  }
+
+  /** The adapted matrices in a vector of the model's layout. */
+  DeviceVector[] matricesIn(DeviceVector model) {
+    return targets.stream().map(t -> model.slice(t.matrix())).toArray(DeviceVector[]::new);
+  }
+
+  /** Where the {@link #copies} belong in such a vector. */
+  DeviceVector[] originalsIn(DeviceVector model) {
+    return copies.stream().map(c -> model.slice(c.original, c.size)).toArray(DeviceVector[]::new);
   }
 
   /** Whether there are only adapters of hidden matrices, whose products a frozen model reports. */

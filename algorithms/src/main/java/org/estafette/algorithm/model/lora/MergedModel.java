@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model.lora;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.ObjDoubleConsumer;
 import org.estafette.algorithm.data.Batch;
@@ -14,7 +15,6 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
-import org.estafette.memory.TensorSpec;
 
 /**
  * Adapters for a language model that only takes its weights as one vector in float32, as a user's
@@ -57,23 +57,12 @@ final class MergedModel implements Model {
     Buffers(SliceAllocator allocator) {
       List<LoraLayout.Target> targets = layout.targets();
       merged = allocator.next(base.layout().length());
-      shared = new Float32Vector[targets.size()];
-      matrices = new DeviceVector[targets.size()];
-      for (int i = 0; i < matrices.length; i++) {
-        TensorSpec matrix = targets.get(i).matrix();
-        shared[i] = weights.view(matrix);
-        matrices[i] = merged.slice(matrix);
-      }
+      shared = targets.stream().map(t -> weights.view(t.matrix())).toArray(Float32Vector[]::new);
+      matrices = layout.matricesIn(merged);
       frozen = new DeviceVector[device.name().equals("cpu") ? 0 : matrices.length];
-      for (int i = 0; i < frozen.length; i++) {
-        frozen[i] = allocator.next(matrices[i].length());
-      }
+      Arrays.setAll(frozen, i -> allocator.next(matrices[i].length()));
       added = allocator.next(layout.adapters().length());
-      originals = new DeviceVector[layout.copies().size()];
-      for (int i = 0; i < originals.length; i++) {
-        LoraLayout.Copy copy = layout.copies().get(i);
-        originals[i] = merged.slice(copy.original(), copy.size());
-      }
+      originals = layout.originalsIn(merged);
       adapters = new Adapters(device, allocator.next(Adapters.workspace(layout)));
       gradients =
           layout.onlyHidden()
@@ -153,10 +142,8 @@ final class MergedModel implements Model {
 
   @Override
   public double lossAndGradient(Batch batch, DeviceVector x, DeviceVector dx) {
-    Buffers buffers = workspace.get();
-    parameters = parameters.in(x, layout);
+    Buffers buffers = merged(x);
     gradient = gradient.in(dx, layout);
-    buffers.merge(parameters);
     // Accumulating into zeros gives float32 results, whatever precision the device computes in.
     device.fill(dx, 0);
     double loss = buffers.gradients.lossAndGradient(batch, buffers.merged, parameters, gradient);
@@ -175,28 +162,19 @@ final class MergedModel implements Model {
 
   @Override
   public double loss(Batch batch, DeviceVector x) {
-    Buffers buffers = workspace.get();
-    parameters = parameters.in(x, layout);
-    buffers.merge(parameters);
-    return base.loss(batch, buffers.merged);
+    return base.loss(batch, merged(x).merged);
   }
 
   /** Continues texts with these adapters, until this model is used for something else. */
   Generator generator(DeviceVector x) {
+    return new Generator(base, merged(x).merged);
+  }
+
+  private Buffers merged(DeviceVector x) {
     Buffers buffers = workspace.get();
     parameters = parameters.in(x, layout);
     buffers.merge(parameters);
-    return new Generator(base, buffers.merged);
-  }
-
-  @Override
-  public boolean acceptsSmallerBatches() {
-    return base.acceptsSmallerBatches();
-  }
-
-  @Override
-  public boolean readsExamples() {
-    return base.readsExamples();
+    return buffers;
   }
 
   @Override

@@ -26,14 +26,9 @@ final class ProjectedGradients implements AdapterBackward {
     this.device = device;
     this.base = base;
     this.layout = layout;
-    DeviceVector all = allocator.next(base.layout().length());
-    whole = all;
-    matrices =
-        layout.targets().stream().map(t -> all.slice(t.matrix())).toArray(DeviceVector[]::new);
-    originals =
-        layout.copies().stream()
-            .map(c -> all.slice(c.original(), c.size()))
-            .toArray(DeviceVector[]::new);
+    whole = allocator.next(base.layout().length());
+    matrices = layout.matricesIn(whole);
+    originals = layout.originalsIn(whole);
   }
 
   @Override

@@ -117,11 +117,7 @@ final class GraphInputs {
         shape[i] = i == 0 ? batch : array.size(Math.min(i, array.rank() - 1));
       }
     }
-    long size = 1;
-    for (long s : shape) {
-      size *= s;
-    }
-    if (size != array.length()) {
+    if (Arrays.stream(shape).reduce(1, (a, b) -> a * b) != array.length()) {
       throw new IllegalArgumentException(
           Texts.format(
               "placeholder %s: a batch of shape %s (expected one that fits %s)",

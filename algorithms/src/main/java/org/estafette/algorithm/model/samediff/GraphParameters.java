@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model.samediff;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,15 +33,14 @@ final class GraphParameters {
   private record Slot(INDArray flat, INDArray ofGraph) {}
 
   GraphParameters(SameDiff graph) {
-    List<SDVariable> variables = new ArrayList<>();
-    for (SDVariable v : graph.variables()) {
-      if (v.getVariableType() == VariableType.VARIABLE) {
-        variables.add(v);
-      }
-    }
+    List<SDVariable> variables =
+        graph.variables().stream()
+            .filter(v -> v.getVariableType() == VariableType.VARIABLE)
+            .sorted(Comparator.comparing(SDVariable::name))
+            .toList();
     Require.argument(
         !variables.isEmpty(), "the graph has no VARIABLE (expected parameters to train)");
-    variables.sort(Comparator.comparing(SDVariable::name));
+
     Layout.Builder builder = Layout.builder();
     for (SDVariable v : variables) {
       if (v.dataType() != DataType.FLOAT) {
@@ -52,7 +52,7 @@ final class GraphParameters {
         throw new IllegalArgumentException(
             Texts.format("variable %s: no array (expected one of its final shape)", v.name()));
       }
-      builder.add(v.name(), shape(given));
+      builder.add(v.name(), Arrays.stream(given.shape()).mapToInt(Math::toIntExact).toArray());
       if (given.rank() <= 1 && given.minNumber().equals(given.maxNumber())) {
         constants.put(v.name(), given.minNumber().doubleValue());
       }
@@ -62,14 +62,6 @@ final class GraphParameters {
     for (SDVariable v : variables) {
       slots.add(new Slot(NdArrays.view(values, layout.get(v.name())), v.getArr()));
     }
-  }
-
-  private static int[] shape(INDArray array) {
-    int[] shape = new int[array.rank()];
-    for (int i = 0; i < shape.length; i++) {
-      shape[i] = Math.toIntExact(array.size(i));
-    }
-    return shape;
   }
 
   Layout layout() {
