@@ -10,7 +10,7 @@ import org.estafette.format.hub.Snapshot;
 
 /** Fetches the tokenizer of a model on the Hub, without the model's weights. */
 public final class HubTokenizer {
-  private static final List<String> VOCABULARIES =
+  static final List<String> VOCABULARIES =
       List.of("tokenizer.model", "vocab.json", "tokenizer.json");
 
   private HubTokenizer() {}

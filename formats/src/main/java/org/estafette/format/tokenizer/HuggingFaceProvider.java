@@ -27,9 +27,7 @@ public final class HuggingFaceProvider implements TokenizerProvider {
 
   @Override
   public boolean reads(Set<String> names) {
-    return names.contains("tokenizer.json")
-        || names.contains("vocab.json")
-        || names.contains("tokenizer.model");
+    return HubTokenizer.VOCABULARIES.stream().anyMatch(names::contains);
   }
 
   @Override

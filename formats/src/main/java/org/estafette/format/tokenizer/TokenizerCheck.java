@@ -1,6 +1,7 @@
 package org.estafette.format.tokenizer;
 
 import java.util.Arrays;
+import org.estafette.notice.Require;
 
 /** Tries the native library of tokenizers, for the self-test. */
 public final class TokenizerCheck {
@@ -28,8 +29,6 @@ public final class TokenizerCheck {
           "tokens " + Arrays.toString(tokens) + " (expected " + Arrays.toString(TOKENS) + ")");
     }
     String text = tokenizer.decode(tokens);
-    if (!text.equals(TEXT)) {
-      throw new IllegalStateException("text " + text + " (expected " + TEXT + ")");
-    }
+    Require.state(text.equals(TEXT), "text %s (expected %s)", text, TEXT);
   }
 }

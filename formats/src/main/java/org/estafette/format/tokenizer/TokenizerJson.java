@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ObjIntConsumer;
+import java.util.stream.Stream;
 import org.estafette.algorithm.tokenizer.ByteLevel;
 import org.estafette.notice.Require;
 
@@ -104,12 +105,10 @@ record TokenizerJson(
           for (JsonNode added : JSON.<JsonNode>readTree(json)) {
             String text = added.path("content").asText();
             special.put(text, added.path("id").asInt());
-            splitsAtSpaces =
-                splitsAtSpaces
-                    && text.indexOf(' ') < 0
-                    && !added.path("lstrip").asBoolean()
-                    && !added.path("rstrip").asBoolean()
-                    && !added.path("single_word").asBoolean();
+            splitsAtSpaces &=
+                text.indexOf(' ') < 0
+                    && Stream.of("lstrip", "rstrip", "single_word")
+                        .noneMatch(flag -> added.path(flag).asBoolean());
           }
         } else {
           json.skipChildren();

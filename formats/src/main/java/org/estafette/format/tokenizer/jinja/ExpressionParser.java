@@ -78,28 +78,23 @@ record ExpressionParser(TokenReader tokens) {
   }
 
   private Expression or() {
-    Expression left = and();
-    while (tokens.take("or")) {
-      Expression a = left;
-      Expression b = and();
-      left =
-          scope -> {
-            Object value = a.evaluate(scope);
-            return Values.isTrue(value) ? value : b.evaluate(scope);
-          };
-    }
-    return left;
+    return shortCircuit("or", this::and, true);
   }
 
   private Expression and() {
-    Expression left = not();
-    while (tokens.take("and")) {
+    return shortCircuit("and", this::not, false);
+  }
+
+  /** As in Python, this gives the first operand with the deciding truth, or else the last. */
+  private Expression shortCircuit(String word, Supplier<Expression> next, boolean deciding) {
+    Expression left = next.get();
+    while (tokens.take(word)) {
       Expression a = left;
-      Expression b = not();
+      Expression b = next.get();
       left =
           scope -> {
             Object value = a.evaluate(scope);
-            return Values.isTrue(value) ? b.evaluate(scope) : value;
+            return Values.isTrue(value) == deciding ? value : b.evaluate(scope);
           };
     }
     return left;
@@ -276,27 +271,23 @@ record ExpressionParser(TokenReader tokens) {
 
   /** An index or a slice. */
   private Expression index(Expression operand) {
-    List<@Nullable Expression> bounds = new ArrayList<>();
-    bounds.add(null);
+    if (tokens.take("]")) {
+      throw tokens.error("expected an index");
+    }
+    Expression omitted = _ -> null;
+    List<Expression> bounds = new ArrayList<>(List.of(omitted));
     while (!tokens.take("]")) {
       if (tokens.take(":")) {
-        bounds.add(null);
+        bounds.add(omitted);
       } else {
         bounds.set(bounds.size() - 1, tuple());
       }
     }
     if (bounds.size() == 1) {
-      Expression key = bounds.getFirst();
-      if (key == null) {
-        throw tokens.error("expected an index");
-      }
-      return scope -> Members.item(operand.evaluate(scope), key.evaluate(scope));
+      return scope -> Members.item(operand.evaluate(scope), bounds.getFirst().evaluate(scope));
     }
     return scope -> {
-      List<@Nullable Object> values = new ArrayList<>();
-      for (Expression bound : bounds) {
-        values.add(bound == null ? null : bound.evaluate(scope));
-      }
+      List<@Nullable Object> values = evaluate(bounds, scope);
       return Members.slice(operand.evaluate(scope), values);
     };
   }
@@ -305,54 +296,50 @@ record ExpressionParser(TokenReader tokens) {
     List<Expression> positional = new ArrayList<>();
     List<Expression> named = new ArrayList<>();
     tokens.expect("(");
-    while (!tokens.take(")")) {
-      if (tokens.peek().kind() == Kind.NAME && tokens.peek(1).is("=")) {
-        String name = tokens.name();
-        tokens.expect("=");
-        Expression value = expression();
-        named.add(scope -> Collections.singletonMap(name, value.evaluate(scope)));
-      } else if (tokens.take("**")) {
-        named.add(expression());
-      } else {
-        positional.add(expression());
-      }
-      if (!tokens.peek().is(")")) {
-        tokens.expect(",");
-      }
-    }
+    tokens.separated(
+        ")",
+        () -> {
+          if (tokens.peek().kind() == Kind.NAME && tokens.peek(1).is("=")) {
+            String name = tokens.name();
+            tokens.expect("=");
+            Expression value = expression();
+            named.add(scope -> Collections.singletonMap(name, value.evaluate(scope)));
+          } else if (tokens.take("**")) {
+            named.add(expression());
+          } else {
+            positional.add(expression());
+          }
+        });
     return new Call(positional, named);
   }
 
   private Expression primary() {
     Token token = tokens.next();
-    switch (token.kind()) {
+    return switch (token.kind()) {
       case STRING -> {
         StringBuilder text = new StringBuilder(token.text());
         while (tokens.peek().kind() == Kind.STRING) {
           text.append(tokens.next().text());
         }
-        return scope -> text.toString();
+        yield scope -> text.toString();
       }
       case NUMBER -> {
         String digits = token.text().replace("_", "");
         Object number =
             Template.value(
                 digits.matches("\\d+") ? new BigInteger(digits) : Double.valueOf(digits));
-        return scope -> number;
+        yield scope -> number;
       }
-      case NAME -> {
-        return switch (token.text()) {
-          case "true", "True" -> scope -> true;
-          case "false", "False" -> scope -> false;
-          case "none", "None" -> scope -> null;
-          case "varargs", "kwargs", "caller" -> throw Values.unsupported(token.text());
-          default -> scope -> scope.get(token.text());
-        };
-      }
-      default -> {
-        return brackets(token);
-      }
-    }
+      case NAME ->
+          switch (token.text()) {
+            case "true", "True" -> scope -> true;
+            case "false", "False" -> scope -> false;
+            case "none", "None" -> scope -> null;
+            case "varargs", "kwargs", "caller" -> throw Values.unsupported(token.text());
+            default -> scope -> scope.get(token.text());
+          };
+      default -> brackets(token);
+    };
   }
 
   private Expression brackets(Token open) {
@@ -362,18 +349,19 @@ record ExpressionParser(TokenReader tokens) {
       return value;
     }
     if (open.is("[")) {
-      return list();
+      List<Expression> elements = new ArrayList<>();
+      tokens.separated("]", () -> elements.add(expression()));
+      return scope -> evaluate(elements, scope);
     }
     if (open.is("{")) {
       List<Map.Entry<Expression, Expression>> entries = new ArrayList<>();
-      while (!tokens.take("}")) {
-        Expression key = expression();
-        tokens.expect(":");
-        entries.add(Map.entry(key, expression()));
-        if (!tokens.peek().is("}")) {
-          tokens.expect(",");
-        }
-      }
+      tokens.separated(
+          "}",
+          () -> {
+            Expression key = expression();
+            tokens.expect(":");
+            entries.add(Map.entry(key, expression()));
+          });
       return scope -> {
         Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
         entries.forEach(
@@ -383,16 +371,5 @@ record ExpressionParser(TokenReader tokens) {
     }
     throw new IllegalArgumentException(
         "line " + open.line() + " of the template: unexpected " + open.text());
-  }
-
-  private Expression list() {
-    List<Expression> elements = new ArrayList<>();
-    while (!tokens.take("]")) {
-      elements.add(expression());
-      if (!tokens.peek().is("]")) {
-        tokens.expect(",");
-      }
-    }
-    return scope -> evaluate(elements, scope);
   }
 }

@@ -241,12 +241,9 @@ final class Filters {
 
   private static LazyItems unique(@Nullable Object value, Arguments arguments) {
     Set<@Nullable Object> seen = new HashSet<>();
-    List<@Nullable Object> all = new ArrayList<>();
-    for (Object element : Values.elements(value)) {
-      if (seen.add(Values.key(key(element, arguments.get("attribute", null), arguments)))) {
-        all.add(element);
-      }
-    }
+    Object attribute = arguments.get("attribute", null);
+    List<@Nullable Object> all = Values.elements(value);
+    all.removeIf(element -> !seen.add(Values.key(key(element, attribute, arguments))));
     return new LazyItems(all);
   }
 

@@ -20,11 +20,7 @@ final class Lexer {
     OPERATOR
   }
 
-  /**
-   * A token.
-   *
-   * @param line 1-based line number
-   */
+  /** A token; lines count from 1. */
   record Token(Kind kind, String text, int line) {
     boolean is(String operatorOrName) {
       return (kind == Kind.OPERATOR || kind == Kind.NAME) && text.equals(operatorOrName);
@@ -164,8 +160,7 @@ final class Lexer {
   }
 
   private void match(Kind kind, Pattern pattern) {
-    Matcher m = pattern.matcher(source);
-    m.region(at, source.length());
+    Matcher m = pattern.matcher(source).region(at, source.length());
     if (!m.lookingAt()) {
       throw error("unexpected " + source.charAt(at), at);
     }

@@ -113,7 +113,7 @@ final class Members {
     };
   }
 
-  private static <T> @Nullable Function bound(String name, T value, @Nullable Builtin<T> method) {
+  static <T> @Nullable Function bound(String name, T value, @Nullable Builtin<T> method) {
     return method == null ? null : (arguments, named) -> method.call(name, value, arguments, named);
   }
 

@@ -35,16 +35,9 @@ final class StatementParser {
     while (!tokens.isDone()) {
       Token next = tokens.next();
       if (next.kind() == Kind.TEXT) {
-        statements.add((scope, out) -> {
-          out.append(next.text());
-          return Flow.NEXT;
-        });
+        statements.add(printing(_ -> next.text()));
       } else if (next.text().equals("{{")) {
-        Expression value = expressions.tuple();
-        statements.add((scope, out) -> {
-          out.append(Values.text(value.evaluate(scope)));
-          return Flow.NEXT;
-        });
+        statements.add(printing(expressions.tuple()));
         end();
       } else if (ends.contains(tokens.peek().text())) {
         return sequence(statements);
@@ -123,7 +116,10 @@ final class StatementParser {
 
   private Statement filter() {
     Expression filters = expressions.filtered(expressions.filter(scope -> scope.get(BODY)));
-    Expression value = filteredBody(filters, "endfilter");
+    return printing(filteredBody(filters, "endfilter"));
+  }
+
+  private static Statement printing(Expression value) {
     return (scope, out) -> {
       out.append(Values.text(value.evaluate(scope)));
       return Flow.NEXT;
@@ -139,20 +135,21 @@ final class StatementParser {
     Expression condition = expressions.expression();
     end();
     Statement then = block(Set.of("elif", "else", "endif"));
-    Statement otherwise = (scope, out) -> Flow.NEXT;
-    if (tokens.take("elif")) {
-      otherwise = condition();
-    } else {
-      if (tokens.take("else")) {
-        end();
-        otherwise = block(Set.of("endif"));
-      }
-      tokens.expect("endif");
-      end();
-    }
-    Statement other = otherwise;
+    Statement other = tokens.take("elif") ? condition() : otherwise("endif");
     return (scope, out) ->
         (Values.isTrue(condition.evaluate(scope)) ? then : other).run(scope, out);
+  }
+
+  /** The block after {@code else} if there is one, and the closing tag. */
+  private Statement otherwise(String closing) {
+    Statement otherwise = (_, _) -> Flow.NEXT;
+    if (tokens.take("else")) {
+      end();
+      otherwise = block(Set.of(closing));
+    }
+    tokens.expect(closing);
+    end();
+    return otherwise;
   }
 
   private Statement loop() {
@@ -162,14 +159,7 @@ final class StatementParser {
     Expression wanted = tokens.take("if") ? expressions.expression() : scope -> true;
     end();
     Statement body = block(Set.of("else", "endfor"));
-    Statement none = (scope, out) -> Flow.NEXT;
-    if (tokens.take("else")) {
-      end();
-      none = block(Set.of("endfor"));
-    }
-    tokens.expect("endfor");
-    end();
-    Statement otherwise = none;
+    Statement otherwise = otherwise("endfor");
     return (scope, out) -> {
       List<@Nullable Object> all = new ArrayList<>();
       for (Object value : Values.elements(values.evaluate(scope))) {
@@ -270,14 +260,13 @@ final class StatementParser {
     String name = tokens.name();
     Map<String, Expression> parameters = new LinkedHashMap<>();
     tokens.expect("(");
-    while (!tokens.take(")")) {
-      String parameter = tokens.name();
-      Expression undefined = scope -> new Undefined(parameter);
-      parameters.put(parameter, tokens.take("=") ? expressions.expression() : undefined);
-      if (!tokens.peek().is(")")) {
-        tokens.expect(",");
-      }
-    }
+    tokens.separated(
+        ")",
+        () -> {
+          String parameter = tokens.name();
+          Expression undefined = scope -> new Undefined(parameter);
+          parameters.put(parameter, tokens.take("=") ? expressions.expression() : undefined);
+        });
     Statement body = body("endmacro");
     List<String> names = List.copyOf(parameters.keySet());
     return (scope, out) -> {

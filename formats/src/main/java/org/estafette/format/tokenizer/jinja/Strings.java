@@ -42,11 +42,9 @@ final class Strings {
     if (name.equals("format")) {
       return (arguments, named) -> format(text, arguments, named);
     }
-    Builtin<String> method = method(name);
-    if (method != null) {
-      return (arguments, named) -> method.call(name, text, arguments, named);
-    }
-    return OTHERS.contains(name) ? Members.unsupported(name) : null;
+    return OTHERS.contains(name)
+        ? Members.unsupported(name)
+        : Members.bound(name, text, method(name));
   }
 
   private static @Nullable Builtin<String> method(String name) {
@@ -64,9 +62,9 @@ final class Strings {
       case "startswith" -> builtin((s, a) -> affixes(a).anyMatch(s::startsWith), "affix");
       case "endswith" -> builtin((s, a) -> affixes(a).anyMatch(s::endsWith), "affix");
       case "removeprefix" ->
-          builtin((s, a) -> without(s, "\\A" + Pattern.quote(a.string("a"))), "a");
+          builtin((s, a) -> s.replaceFirst("\\A" + Pattern.quote(a.string("a")), ""), "a");
       case "removesuffix" ->
-          builtin((s, a) -> without(s, Pattern.quote(a.string("a")) + "\\z"), "a");
+          builtin((s, a) -> s.replaceFirst(Pattern.quote(a.string("a")) + "\\z", ""), "a");
       case "replace" ->
           builtin(
               (s, a) -> replaced(s, a.string("old"), a.string("new"), a.integer("count", -1)),
@@ -205,10 +203,6 @@ final class Strings {
     return arguments.get("affix") instanceof Tuple several
         ? several.stream().map(Values::string)
         : Stream.of(arguments.string("affix"));
-  }
-
-  private static String without(String text, String pattern) {
-    return text.replaceFirst(pattern, "");
   }
 
   private static long position(String text, int index) {

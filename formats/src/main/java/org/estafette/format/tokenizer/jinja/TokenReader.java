@@ -46,6 +46,16 @@ final class TokenReader {
     }
   }
 
+  /** Reads elements with commas between them, and then the closing bracket. */
+  void separated(String closing, Runnable element) {
+    while (!take(closing)) {
+      element.run();
+      if (!peek().is(closing)) {
+        expect(",");
+      }
+    }
+  }
+
   String name() {
     if (peek().kind() != Kind.NAME) {
       throw error("expected a name");
