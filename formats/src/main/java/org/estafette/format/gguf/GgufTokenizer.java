@@ -191,8 +191,7 @@ final class GgufTokenizer {
 
   /** Added tokens may swallow the white space beside them, or match only whole words. */
   private void describeMatching() {
-    List<JsonNode> added = new ArrayList<>();
-    definition.pipeline().path("added_tokens").forEach(added::add);
+    List<JsonNode> added = definition.pipeline().path("added_tokens").valueStream().toList();
     boolean strips =
         vocabulary.id("</s>").isPresent()
             && UNSTRIPPED.stream().allMatch(text -> vocabulary.id(text).isPresent())
@@ -222,23 +221,17 @@ final class GgufTokenizer {
   }
 
   private void describeTemplate() {
-    definition
-        .chatTemplates()
-        .forEach((name, text) -> {
-          if (name.equals(ChatTemplates.DEFAULT)) {
-            metadata.put("tokenizer.chat_template", adapted(text));
-          } else {
-            metadata.put("tokenizer.chat_template." + asKey(name), adapted(text));
-          }
-        });
-    String[] names =
-        definition.chatTemplates().keySet().stream()
-            .filter(name -> !name.equals(ChatTemplates.DEFAULT))
-            .map(GgufTokenizer::asKey)
-            .distinct()
-            .toArray(String[]::new);
-    if (names.length > 0) {
-      metadata.put("tokenizer.chat_templates", names);
+    Set<String> names = new LinkedHashSet<>();
+    for (Map.Entry<String, String> each : definition.chatTemplates().entrySet()) {
+      String key = "tokenizer.chat_template";
+      if (!each.getKey().equals(ChatTemplates.DEFAULT)) {
+        names.add(asKey(each.getKey()));
+        key += "." + asKey(each.getKey());
+      }
+      metadata.put(key, adapted(each.getValue()));
+    }
+    if (!names.isEmpty()) {
+      metadata.put("tokenizer.chat_templates", names.toArray(String[]::new));
     }
   }
 

@@ -7,26 +7,25 @@ import java.util.stream.Stream;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.kernel.WeightQuantizer;
-import org.jspecify.annotations.Nullable;
 
 /** How a GGUF file stores the numbers of a tensor. */
 public enum GgufType {
-  F32(0, 0, Float.MAX_VALUE, null),
-  F16(1, 1, 65_504, null),
-  BF16(30, 32, 3.38e38f, null),
-  Q8_0(8, 7, 127 * 65_504, WeightQuantizer.Q8_0),
-  Q4_0(2, 2, 8 * 65_504, WeightQuantizer.Q4_0);
+  F32(WeightFormat.FLOAT32, 0, 0, Float.MAX_VALUE),
+  F16(WeightFormat.FLOAT16, 1, 1, 65_504),
+  BF16(WeightFormat.BFLOAT16, 30, 32, 3.38e38f),
+  Q8_0(WeightFormat.Q8_0, 8, 7, 127 * 65_504),
+  Q4_0(WeightFormat.Q4_0, 2, 2, 8 * 65_504);
 
+  private final WeightFormat format;
   private final int tensorCode;
   private final int fileCode;
   private final float largest;
-  private final @Nullable WeightQuantizer quantizer;
 
-  GgufType(int tensorCode, int fileCode, float largest, @Nullable WeightQuantizer quantizer) {
+  GgufType(WeightFormat format, int tensorCode, int fileCode, float largest) {
+    this.format = format;
     this.tensorCode = tensorCode;
     this.fileCode = fileCode;
     this.largest = largest;
-    this.quantizer = quantizer;
   }
 
   /** The type that rounds as a format does. */
@@ -36,13 +35,7 @@ public enum GgufType {
 
   /** The format that rounds as it does. */
   public WeightFormat format() {
-    return switch (this) {
-      case F32 -> WeightFormat.FLOAT32;
-      case F16 -> WeightFormat.FLOAT16;
-      case BF16 -> WeightFormat.BFLOAT16;
-      case Q8_0 -> WeightFormat.Q8_0;
-      case Q4_0 -> WeightFormat.Q4_0;
-    };
+    return format;
   }
 
   /** Its number as the type of a tensor. */
@@ -61,16 +54,17 @@ public enum GgufType {
   }
 
   boolean fits(int columns) {
-    return quantizer == null || columns % WeightQuantizer.BLOCK == 0;
+    return columns % format.block() == 0;
   }
 
   long bytes(long numbers) {
-    return quantizer == null ? numbers * (this == F32 ? 4 : 2) : quantizer.bytes(numbers);
+    return format.bytes(numbers);
   }
 
   /** Appends a row to a little-endian buffer. */
   void put(float[] row, ByteBuffer out) {
-    if (quantizer != null) {
+    if (this == Q8_0 || this == Q4_0) {
+      WeightQuantizer quantizer = this == Q8_0 ? WeightQuantizer.Q8_0 : WeightQuantizer.Q4_0;
       quantizer.quantize(row, MemorySegment.ofBuffer(out));
       out.position(out.position() + (int) bytes(row.length));
     } else if (this == F32) {

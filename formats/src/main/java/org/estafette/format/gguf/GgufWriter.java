@@ -10,7 +10,6 @@ import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntUnaryOperator;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.SafetensorsWriter.Sink;
-import org.estafette.notice.Texts;
 
 /** Writes the bytes of a GGUF file, version 3, as a stream. The format is ggml's docs/gguf.md. */
 final class GgufWriter {
@@ -182,17 +181,16 @@ final class GgufWriter {
     float largest = tensor.type().largest();
     for (float x : row) {
       if (Float.isNaN(x) || Math.abs(x) > largest) {
-        throw new ModelFileException(
-            Texts.format(
-                "the tensor %s holds %s, which %s cannot store (expected a number of at most %.5g);"
-                    + " %s",
-                tensor.name(),
-                x,
-                tensor.type(),
-                largest,
-                Float.isFinite(x)
-                    ? "choose bf16 or f32"
-                    : "if the run diverged, export an earlier checkpoint"));
+        throw ModelFileException.of(
+            "the tensor %s holds %s, which %s cannot store (expected a number of at most %.5g);"
+                + " %s",
+            tensor.name(),
+            x,
+            tensor.type(),
+            largest,
+            Float.isFinite(x)
+                ? "choose bf16 or f32"
+                : "if the run diverged, export an earlier checkpoint");
       }
     }
   }

@@ -1,5 +1,6 @@
 package org.estafette.format.gguf;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -110,11 +111,8 @@ final class GoTemplate {
   }
 
   private static String commonStart(String a, String b) {
-    int length = 0;
-    while (length < Math.min(a.length(), b.length()) && a.charAt(length) == b.charAt(length)) {
-      length++;
-    }
-    return a.substring(0, length);
+    int differs = Arrays.mismatch(a.toCharArray(), b.toCharArray());
+    return differs < 0 ? a : a.substring(0, differs);
   }
 
   private boolean mentions(String mark) {

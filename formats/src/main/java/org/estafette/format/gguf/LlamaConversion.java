@@ -15,16 +15,7 @@ import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.TensorSpec;
 
 /** Puts a model like Llama into llama.cpp's terms. */
-final class LlamaConversion {
-  private final LlamaConfig config;
-  private final GgufArchitecture target;
-  private final Contents out;
-
-  private LlamaConversion(LlamaConfig config, GgufArchitecture target, Contents out) {
-    this.config = config;
-    this.target = target;
-    this.out = out;
-  }
+record LlamaConversion(LlamaConfig config, GgufArchitecture target, Contents out) {
 
   /**
    * @param longContext whether the file gets the model's whole context in any case

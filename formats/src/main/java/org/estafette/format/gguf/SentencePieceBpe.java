@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.estafette.format.gguf.Vocabulary.Kind;
+import org.estafette.notice.Require;
 import org.estafette.notice.Texts;
 
 /**
@@ -119,19 +119,16 @@ final class SentencePieceBpe {
       throw Steps.unknown("setting", "byte_fallback=false", "true, or a byte-level BPE");
     }
     vocabulary.id("\0").ifPresent(vocabulary::disuse);
-    IntStream.range(0, 256)
-        .forEach(b -> {
-          String name = Texts.format("<0x%02X>", b);
-          OptionalInt id = vocabulary.id(name);
-          if (id.isPresent()) {
-            mark(vocabulary, id.getAsInt(), Kind.BYTE);
-          } else if (b == 0 || b > 127 || vocabulary.id(Character.toString(b)).isEmpty()) {
-            throw new IllegalArgumentException(
-                "tokenizer.json lacks the token "
-                    + name
-                    + ", so llama.cpp would fail on some texts (expected one for each byte)");
-          }
-        });
+    for (int b = 0; b < 256; b++) {
+      String name = Texts.format("<0x%02X>", b);
+      OptionalInt id = vocabulary.id(name);
+      Require.argument(
+          id.isPresent() || (b > 0 && b <= 127 && vocabulary.id(Character.toString(b)).isPresent()),
+          "tokenizer.json lacks the token %s, so llama.cpp would fail on some texts (expected one"
+              + " for each byte)",
+          name);
+      id.ifPresent(token -> mark(vocabulary, token, Kind.BYTE));
+    }
   }
 
   private static void mark(Vocabulary vocabulary, int id, Kind kind) {

@@ -1,7 +1,6 @@
 package org.estafette.format.gguf;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
 import java.util.List;
 import org.estafette.notice.Texts;
 
@@ -21,9 +20,7 @@ final class Steps {
     if (!type(step).equals("Sequence")) {
       return step.isObject() ? List.of(step) : List.of();
     }
-    List<JsonNode> all = new ArrayList<>();
-    step.path(parts).forEach(part -> all.addAll(flat(part, parts)));
-    return all;
+    return step.path(parts).valueStream().flatMap(part -> flat(part, parts).stream()).toList();
   }
 
   static String type(JsonNode step) {

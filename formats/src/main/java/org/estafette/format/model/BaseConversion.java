@@ -19,7 +19,6 @@ import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 
 /** Converts tensors to other formats, a few megabytes at a time, and lays them end to end. */
 final class BaseConversion {
@@ -167,14 +166,13 @@ final class BaseConversion {
         n,
         GRAIN);
     if (broken.get() || overflows.get()) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s: %s has %s",
-              model,
-              e.tensor().name(),
-              broken.get()
-                  ? "NaN or an infinity (expected finite weights); the model is damaged"
-                  : "a weight that is too large for " + e.format() + "; use the model as stored"));
+      throw ModelFileException.of(
+          "%s: %s has %s",
+          model,
+          e.tensor().name(),
+          broken.get()
+              ? "NaN or an infinity (expected finite weights); the model is damaged"
+              : "a weight that is too large for " + e.format() + "; use the model as stored");
     }
   }
 }

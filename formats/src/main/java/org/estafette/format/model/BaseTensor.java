@@ -1,6 +1,8 @@
 package org.estafette.format.model;
 
 import java.io.IOException;
+import org.apache.commons.io.function.IOConsumer;
+import org.apache.commons.io.function.IOSupplier;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.kernel.WeightFormat;
@@ -14,7 +16,8 @@ import org.estafette.memory.TensorSpec;
  * @param stored the format of what {@code source} gives
  * @param origin says where it is mapped from, or that it is computed
  */
-record BaseTensor(TensorSpec spec, WeightFormat stored, Origin origin, Source source) {
+record BaseTensor(
+    TensorSpec spec, WeightFormat stored, Origin origin, IOSupplier<StoredMatrix> source) {
   enum Origin {
     FILE,
 
@@ -23,16 +26,6 @@ record BaseTensor(TensorSpec spec, WeightFormat stored, Origin origin, Source so
 
     /** An adapter replaces the tensor, so that its values are never read. */
     UNUSED
-  }
-
-  @FunctionalInterface
-  interface Source {
-    StoredMatrix get() throws IOException;
-  }
-
-  @FunctionalInterface
-  interface Reader {
-    void readInto(Float32Vector values) throws IOException;
   }
 
   /** A tensor of a file, which need not stay open. */
@@ -44,11 +37,11 @@ record BaseTensor(TensorSpec spec, WeightFormat stored, Origin origin, Source so
   }
 
   /** A tensor that is computed in float32 when it is needed. */
-  static BaseTensor computed(TensorSpec spec, Reader reader) {
-    Source source =
+  static BaseTensor computed(TensorSpec spec, IOConsumer<Float32Vector> reader) {
+    IOSupplier<StoredMatrix> source =
         () -> {
           Float32Vector values = Float32Vector.allocate(spec.size());
-          reader.readInto(values);
+          reader.accept(values);
           return new StoredMatrix(
               values.segment(),
               StoredMatrix.rowsOf(spec),

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.cache.Sizes;
 import org.estafette.device.Device;
 import org.estafette.device.FrozenMatrix;
@@ -150,13 +151,8 @@ public final class BaseWeights {
 
   /** The main memory that the weights take in a format. */
   public Footprint footprint(Optional<WeightFormat> format) {
-    long own =
-        converts(format)
-            ? 0
-            : used().stream()
-                .filter(t -> t.origin() == Origin.MEMORY)
-                .mapToLong(t -> bytes(t, format))
-                .sum();
+    Stream<BaseTensor> computed = used().stream().filter(t -> t.origin() == Origin.MEMORY);
+    long own = converts(format) ? 0 : computed.mapToLong(t -> bytes(t, format)).sum();
     return Footprint.of(HOLDER, "frozen weights", Place.FILE, bytes(format) - own)
         .plus(Footprint.of(HOLDER, "merged weights", Place.HOST, own));
   }

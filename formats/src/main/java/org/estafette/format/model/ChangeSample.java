@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.apache.commons.io.function.IOBiConsumer;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
@@ -33,20 +34,15 @@ public final class ChangeSample {
   /** Whole rows of a matrix. */
   private record Rows(TensorSpec matrix, Float32Vector before, Float32Vector after) {}
 
-  @FunctionalInterface
-  private interface Reader {
-    void read(TensorSpec tensor, Float32Vector values) throws IOException;
-  }
-
   private final List<Rows> samples = new ArrayList<>();
 
-  private ChangeSample(ModelFolder model, Predicate<TensorSpec> trained, Reader before)
+  private ChangeSample(
+      ModelFolder model,
+      Predicate<TensorSpec> trained,
+      IOBiConsumer<TensorSpec, Float32Vector> before)
       throws IOException {
-    List<TensorSpec> matrices =
-        new ArrayList<>(
-            model.form().layout().tensors().stream()
-                .filter(t -> t.shape().size() > 1 && t.size() > 0 && trained.test(t))
-                .toList());
+    List<TensorSpec> matrices = new ArrayList<>(model.form().layout().tensors());
+    matrices.removeIf(t -> t.shape().size() < 2 || !trained.test(t));
     // Every n-th matrix could always be of the same kind.
     Collections.shuffle(matrices, new Random(0));
     long limit = Math.max(LARGE, matrices.stream().mapToLong(TensorSpec::size).min().orElse(0));
@@ -55,7 +51,7 @@ public final class ChangeSample {
     Float32Vector whole =
         Float32Vector.allocate(chosen.stream().mapToLong(TensorSpec::size).max().orElse(0));
     for (TensorSpec matrix : chosen) {
-      before.read(matrix, whole);
+      before.accept(matrix, whole);
       Float32Vector first = someRows(matrix, whole);
       model.readTensor(matrix, whole);
       samples.add(new Rows(matrix, first, someRows(matrix, whole)));

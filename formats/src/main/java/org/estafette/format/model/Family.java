@@ -24,7 +24,9 @@ interface Family {
    * The values of keys that config.json omits, from the family's configuration class in
    * transformers. Those that it shares with Llama's need not be here.
    */
-  Map<String, Object> defaults();
+  default Map<String, Object> defaults() {
+    return Map.of();
+  }
 
   /**
    * Says what differs from a Llama without biases.

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.estafette.format.GitLfs;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.WeightFiles;
-import org.estafette.notice.Texts;
 
 /**
  * Identifies a model and its tokenizer, wherever they are.
@@ -150,14 +149,13 @@ public record FileDigests(Map<String, String> sha256) {
     for (String name : names) {
       String digest = seen.sha256.get(name);
       if (digest == null || !digest.equals(sha256.get(name))) {
-        throw new ModelFileException(
-            Texts.format(
-                "%s %s (expected SHA-256 %s): this is not the %s that training began with; give"
-                    + " the folder of that one with --base DIR",
-                Files.isDirectory(path) ? path.resolve(name) : path,
-                digest == null ? "is not among the " + what + "'s files" : "has SHA-256 " + digest,
-                sha256.get(name),
-                what));
+        throw ModelFileException.of(
+            "%s %s (expected SHA-256 %s): this is not the %s that training began with; give"
+                + " the folder of that one with --base DIR",
+            Files.isDirectory(path) ? path.resolve(name) : path,
+            digest == null ? "is not among the " + what + "'s files" : "has SHA-256 " + digest,
+            sha256.get(name),
+            what);
       }
     }
   }

@@ -15,11 +15,6 @@ public final class GraniteFamily implements Family {
   }
 
   @Override
-  public Map<String, Object> defaults() {
-    return Map.of();
-  }
-
-  @Override
   public void describe(ConfigJson c, LlamaDescription model) {
     model.readAttentionBias();
     model.innerBias = c.flag("mlp_bias", false);

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import org.apache.commons.io.function.IOSupplier;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.Sizes;
 import org.estafette.cache.UserCache;
@@ -42,14 +43,9 @@ public final class KnownDigests {
   private KnownDigests() {}
 
   static String of(Path file) throws IOException {
-    return of(
-        file,
-        () -> {
-          // Like a download, this may happen in any command, whose output must stay clean.
-          Consumer<Notice> progress =
-              Files.size(file) < SLOW ? _ -> {} : Notices.printer(System.err);
-          return compute(file, progress, System::nanoTime);
-        });
+    // Like a download, this may happen in any command, whose output must stay clean.
+    Consumer<Notice> progress = Files.size(file) < SLOW ? _ -> {} : Notices.printer(System.err);
+    return cached(file, () -> compute(file, progress, System::nanoTime));
   }
 
   /**
@@ -61,17 +57,12 @@ public final class KnownDigests {
   public static String of(Path file, LongConsumer progress) throws IOException {
     AtomicLong left = new AtomicLong(Files.size(file));
     LongConsumer counted = progress.andThen(bytes -> left.addAndGet(-bytes));
-    String digest = of(file, () -> read(file, counted));
+    String digest = cached(file, () -> read(file, counted));
     progress.accept(left.get());
     return digest;
   }
 
-  @FunctionalInterface
-  private interface Reading {
-    String digest() throws IOException;
-  }
-
-  private static String of(Path file, Reading reading) throws IOException {
+  private static String cached(Path file, IOSupplier<String> reading) throws IOException {
     FileVersion version = FileVersion.of(file);
     String key = key(file, version);
     String digest = IN_PROCESS.get(key);
@@ -79,7 +70,7 @@ public final class KnownDigests {
       boolean keep = version.size() >= LARGE && version.isSettled();
       digest = keep ? recall(key) : "";
       if (digest.isEmpty()) {
-        digest = reading.digest();
+        digest = reading.get();
         if (keep) {
           remember(key, digest);
         }

@@ -15,7 +15,7 @@ import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
-import org.estafette.notice.Texts;
+import org.estafette.notice.Require;
 
 /**
  * A model that the built-in engine cannot compute. All that is known of it comes from config.json
@@ -110,13 +110,12 @@ final class ListedModel {
       if (isConstant(name, tensor) || tensor.size() == 0) {
         continue;
       }
-      if (!tensor.dtype().isFloating()) {
-        throw new IllegalArgumentException(
-            Texts.format(
-                "tensor %s holds %s (expected float32, float16 or bfloat16); if the model is"
-                    + " quantized, take the one that it was made from",
-                name, tensor.dtype()));
-      }
+      Require.argument(
+          tensor.dtype().isFloating(),
+          "tensor %s holds %s (expected float32, float16 or bfloat16); if the model is"
+              + " quantized, take the one that it was made from",
+          name,
+          tensor.dtype());
       shapes.put(name, tensor.shape().stream().map(Math::toIntExact).toList());
     }
     return shapes;

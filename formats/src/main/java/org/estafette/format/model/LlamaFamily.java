@@ -1,7 +1,6 @@
 package org.estafette.format.model;
 
 import com.google.auto.service.AutoService;
-import java.util.Map;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.format.model.GgufArchitecture.Trait;
 
@@ -11,11 +10,6 @@ public final class LlamaFamily implements Family {
   @Override
   public String type() {
     return "llama";
-  }
-
-  @Override
-  public Map<String, Object> defaults() {
-    return Map.of();
   }
 
   @Override

@@ -7,19 +7,11 @@ import java.util.TreeMap;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 
 /** Reads the config.json of a model like Llama, with the {@link Family} that it names. */
-final class LlamaReader {
+record LlamaReader(Family family, ConfigJson c) {
   private static final SortedMap<String, Family> FAMILIES = families();
 
   /** Null means a key-value head for each head, and no window. */
   private static final Set<String> NULLABLE = Set.of("num_key_value_heads", "sliding_window");
-
-  private final Family family;
-  private final ConfigJson c;
-
-  private LlamaReader(Family family, ConfigJson config) {
-    this.family = family;
-    this.c = config.withDefaults(family.defaults(), NULLABLE);
-  }
 
   private static SortedMap<String, Family> families() {
     SortedMap<String, Family> families = new TreeMap<>();
@@ -36,15 +28,11 @@ final class LlamaReader {
     if (family == null) {
       throw config.unsupported("model_type", "gpt2, " + String.join(", ", FAMILIES.keySet()));
     }
-    return new LlamaReader(family, config);
+    return new LlamaReader(family, config.withDefaults(family.defaults(), NULLABLE));
   }
 
   static boolean knows(String type) {
     return FAMILIES.containsKey(type);
-  }
-
-  Family family() {
-    return family;
   }
 
   int positions() {

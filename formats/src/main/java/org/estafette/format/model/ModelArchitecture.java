@@ -1,12 +1,9 @@
 package org.estafette.format.model;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +25,7 @@ import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
-import org.estafette.notice.Texts;
+import org.estafette.notice.Require;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +47,6 @@ public final class ModelArchitecture {
   private static final String TEXT = "text_config";
   private static final String TIED = "tie_word_embeddings";
   private static final String FLOAT32 = "float32";
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ObjectNode json;
 
@@ -242,10 +238,7 @@ public final class ModelArchitecture {
   }
 
   public String table() {
-    if (listed != null) {
-      return listed.table();
-    }
-    return table(isTransposed());
+    return listed == null ? table(isTransposed()) : listed.table();
   }
 
   /** The name of the token table in a built-in family. */
@@ -331,17 +324,18 @@ public final class ModelArchitecture {
   }
 
   ModelArchitecture withVocabulary(int tokens) {
-    if (listed != null) {
-      int rows = layout().get(table()).shape().getFirst();
-      if (tokens != rows) {
-        throw new IllegalArgumentException(
-            Texts.format(
-                "the adapter's embedding matrix has %s rows (expected %s, since %s)%s",
-                tokens, rows, listed.reason(), AdapterConfig.MERGE));
-      }
-      return this;
+    if (listed == null) {
+      return tokens == vocabulary() ? this : of(json.deepCopy().put("vocab_size", tokens));
     }
-    return tokens == vocabulary() ? this : of(json.deepCopy().put("vocab_size", tokens));
+    int rows = layout().get(table()).shape().getFirst();
+    Require.argument(
+        tokens == rows,
+        "the adapter's embedding matrix has %s rows (expected %s, since %s)%s",
+        tokens,
+        rows,
+        listed.reason(),
+        AdapterConfig.MERGE);
+    return this;
   }
 
   /** This architecture with the type of its stored weights, unless config.json names a type. */
@@ -477,7 +471,7 @@ public final class ModelArchitecture {
         }
       }
     }
-    return JSON.convertValue(written, new TypeReference<LinkedHashMap<String, Object>>() {});
+    return TransformersFiles.asMap(written);
   }
 
   /** The text of the config.json that was read, on one line, with all that {@link #parse} needs. */

@@ -44,13 +44,11 @@ public record ModelDescription(Path folder, String location, String config) {
     Path folder = fetched == null ? path : fetched.folder();
     Path config = folder.resolve(ModelFolder.CONFIG);
     if (!Files.isRegularFile(config)) {
-      throw new ModelFileException(
-          path
-              + " has no "
-              + ModelFolder.CONFIG
-              + (ModelFolder.hasAdapters(folder)
-                  ? " (expected a whole model, and not an adapter)"
-                  : " (expected a folder with that file and a tokenizer, in Hugging Face format)"));
+      String expected =
+          ModelFolder.hasAdapters(folder)
+              ? "a whole model, and not an adapter"
+              : "a folder with that file and a tokenizer, in Hugging Face format";
+      throw ModelFileException.of("%s has no %s (expected %s)", path, ModelFolder.CONFIG, expected);
     }
     GitLfs.refusePointer(config);
     return new ModelDescription(

@@ -24,7 +24,6 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
-import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,11 +99,10 @@ public record ModelFolder(
     }
     refuseGguf(path);
     if (!is(path)) {
-      throw new ModelFileException(
-          path
-              + " is not a model folder (expected "
-              + CONFIG
-              + ", model.safetensors and a tokenizer's files, in Hugging Face format)");
+      throw ModelFileException.of(
+          "%s is not a model folder (expected %s, model.safetensors and a tokenizer's files, in"
+              + " Hugging Face format)",
+          path, CONFIG);
     }
     Path config = path.resolve(hasAdapters(path) ? AdapterConfig.NAME : CONFIG);
     GitLfs.refusePointer(config);
@@ -147,11 +145,10 @@ public record ModelFolder(
   private static ModelFolder openAdapter(Path path, AdapterConfig config, @Nullable Path moved)
       throws IOException {
     if (WeightFiles.hasFullModel(path)) {
-      throw new ModelFileException(
-          path
-              + " has both a model's weights and "
-              + AdapterConfig.NAME
-              + " (expected one of them); move the adapter to a folder of its own");
+      throw ModelFileException.of(
+          "%s has both a model's weights and %s (expected one of them); move the adapter to a"
+              + " folder of its own",
+          path, AdapterConfig.NAME);
     }
     // A coordinator must not choose what is opened on a node, or downloaded with the node's token.
     boolean fetched = path.toAbsolutePath().startsWith(UserCache.fetched());
@@ -164,11 +161,8 @@ public record ModelFolder(
       return adapt(path, config, openBase(path, onHub));
     }
     if (folder == null || (Files.exists(folder) && Files.isSameFile(folder, path))) {
-      throw config
-          .values()
-          .unsupported(
-              AdapterConfig.BASE,
-              "the folder of the model that was adapted; say where it is with --base DIR");
+      String expected = "the folder of the model that was adapted; say where it is with --base DIR";
+      throw config.values().unsupported(AdapterConfig.BASE, expected);
     }
     return adapt(path, config, open(folder, stacked ? moved : null));
   }
@@ -374,11 +368,10 @@ public record ModelFolder(
    */
   public void checkTokenizer(Path folder) throws IOException {
     if (vocabularyFile(folder) == null && form.vocabulary() != GptConfig.BYTES) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s has no tokenizer (expected tokenizer.json, since the model has %,d tokens); save"
-                  + " the model's tokenizer into that folder",
-              folder, form.vocabulary()));
+      throw ModelFileException.of(
+          "%s has no tokenizer (expected tokenizer.json, since the model has %,d tokens); save"
+              + " the model's tokenizer into that folder",
+          folder, form.vocabulary());
     }
     Path vocabulary = vocabularyFile(folder);
     if (vocabulary != null) {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.estafette.algorithm.model.lora.Adapters;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LowRank;
@@ -23,7 +24,6 @@ import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
-import org.estafette.notice.Texts;
 
 /** A LoRA adapter as Python's peft saves it, matched with its base model. Every tensor is used. */
 public final class StoredAdapter {
@@ -125,10 +125,8 @@ public final class StoredAdapter {
     all.rows().forEach(r -> rows.put(r.matrix(), r.tokens()));
     List<Integer> ofHead = rows.get(ModelArchitecture.HEAD);
     boolean ownRows = ofHead != null && !ofHead.equals(rows.get(model.table()));
-    if (!model.isTied()
-        || !(ownRows
-            || changed.contains(model.table())
-            || changed.contains(ModelArchitecture.HEAD))) {
+    boolean atEnds = changed.contains(model.table()) || changed.contains(ModelArchitecture.HEAD);
+    if (!model.isTied() || !(ownRows || atEnds)) {
       return model;
     }
     if (!ownRows && rows.containsKey(model.table())) {
@@ -158,11 +156,9 @@ public final class StoredAdapter {
   private List<String> spellings(String tensor) {
     String name = savedAs.apply(tensor);
     int dot = name.lastIndexOf('.');
-    return List.of(
-        name,
-        name.substring(0, dot) + ".base_layer" + name.substring(dot),
-        name.substring(0, dot) + ".original_module" + name.substring(dot),
-        name.substring(0, dot) + ".token_adapter.base_layer" + name.substring(dot));
+    return Stream.of("", ".base_layer", ".original_module", ".token_adapter.base_layer")
+        .map(infix -> name.substring(0, dot) + infix + name.substring(dot))
+        .toList();
   }
 
   private void findFrozen(WeightFiles weights) throws ModelFileException {
@@ -200,10 +196,9 @@ public final class StoredAdapter {
       }
     }
     if (!unused.isEmpty()) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s: no use for %s (expected only tensors that %s calls for, in a model like %s)",
-              path, ModelFolder.some(new ArrayList<>(unused)), AdapterConfig.NAME, base.path()));
+      throw ModelFileException.of(
+          "%s: no use for %s (expected only tensors that %s calls for, in a model like %s)",
+          path, ModelFolder.some(new ArrayList<>(unused)), AdapterConfig.NAME, base.path());
     }
   }
 
@@ -312,11 +307,10 @@ public final class StoredAdapter {
     }
     for (LowRank adapter : layout.lowRank()) {
       if (form.isUnadaptable(adapter.matrix())) {
-        throw new ModelFileException(
-            Texts.format(
-                "%s adapts %s (expected only linear layers that every token passes, and no experts"
-                    + " or routers)%s",
-                path, adapter.module(), remedy));
+        throw ModelFileException.of(
+            "%s adapts %s (expected only linear layers that every token passes, and no experts"
+                + " or routers)%s",
+            path, adapter.module(), remedy);
       }
     }
     try (WeightFiles own = WeightFiles.open(path);
@@ -324,11 +318,10 @@ public final class StoredAdapter {
       UnaryOperator<String> names = base.form().names(original.names());
       for (Map.Entry<String, String> e : frozen.entrySet()) {
         if (!own.hasSameValues(e.getValue(), original, names.apply(e.getKey()))) {
-          throw new ModelFileException(
-              Texts.format(
-                  "%s: the frozen tensor %s differs from that in %s (expected the same, or its"
-                      + " module in modules_to_save)%s",
-                  path, e.getValue(), base.path(), remedy));
+          throw ModelFileException.of(
+              "%s: the frozen tensor %s differs from that in %s (expected the same, or its"
+                  + " module in modules_to_save)%s",
+              path, e.getValue(), base.path(), remedy);
         }
       }
     }

@@ -177,13 +177,11 @@ final class TensorRanges {
       String name, List<Integer> shape, Map<String, List<Integer>> all, long room) {
     Matcher ranges = RANGES.matcher(name);
     if (!ranges.find()) {
-      if (all.put(name, shape) != null || all.size() > MAX_TENSORS || name.length() > room) {
-        throw new IllegalArgumentException(
-            "tensor "
-                + name
-                + " is one too many (expected each once, and at most a million, with 50 MB of"
-                + " names)");
-      }
+      Require.argument(
+          all.put(name, shape) == null && all.size() <= MAX_TENSORS && name.length() <= room,
+          "tensor %s is one too many (expected each once, and at most a million, with 50 MB of"
+              + " names)",
+          name);
       return room - name.length();
     }
     long left = room;
@@ -192,9 +190,7 @@ final class TensorRanges {
       boolean valid = range.matches();
       int first = valid ? Integer.parseInt(range.group(1)) : 0;
       int last = valid && range.group(2) != null ? Integer.parseInt(range.group(2)) : first;
-      if (!valid || last < first) {
-        throw new IllegalArgumentException("tensor " + name + " (expected ranges such as {0-2,4})");
-      }
+      Require.argument(valid && last >= first, "tensor %s (expected ranges such as {0-2,4})", name);
       for (int n = first; n <= last; n++) {
         String one = name.substring(0, ranges.start()) + n + name.substring(ranges.end());
         left = expand(one, shape, all, left);

@@ -3,7 +3,6 @@ package org.estafette.format.model;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.notice.Require;
-import org.estafette.notice.Texts;
 
 /** Refuses the models that no engine can train, from their config.json alone. */
 final class Trainability {
@@ -59,13 +58,12 @@ final class Trainability {
               || (builtIn && name.endsWith("Model"))
               || (name.endsWith("ForConditionalGeneration") && c.has("text_config"))
               || c.section("auto_map").string("AutoModelForCausalLM", "").endsWith("." + name);
-      if (!causal) {
-        throw new IllegalArgumentException(
-            Texts.format(
-                "architectures names %s, which does not predict the next token (expected a causal"
-                    + " language model, such as LlamaForCausalLM)%s",
-                name, INSTEAD));
-      }
+      Require.argument(
+          causal,
+          "architectures names %s, which does not predict the next token (expected a causal"
+              + " language model, such as LlamaForCausalLM)%s",
+          name,
+          INSTEAD);
     }
     Require.argument(
         !classes.isEmpty() || builtIn || !usual.isEmpty() || c.isSet("auto_map"),

@@ -176,7 +176,7 @@ public record TransformersFiles(Map<String, Object> config, Map<String, byte[]> 
     }
   }
 
-  private static Map<String, Object> asMap(ObjectNode config) {
+  static Map<String, Object> asMap(ObjectNode config) {
     return JSON.convertValue(config, new TypeReference<LinkedHashMap<String, Object>>() {});
   }
 }

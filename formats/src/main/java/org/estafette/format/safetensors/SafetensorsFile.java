@@ -23,7 +23,6 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Require;
-import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,10 +70,9 @@ public final class SafetensorsFile implements AutoCloseable {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       long size = channel.size();
       if (size < SafetensorsHeader.LENGTH_BYTES + 2) {
-        throw new ModelFileException(
-            Texts.format(
-                "%s, offset %s: unexpected end of file (expected a header of at least 10 bytes)",
-                path, size));
+        throw ModelFileException.of(
+            "%s, offset %s: unexpected end of file (expected a header of at least 10 bytes)",
+            path, size);
       }
       MemorySegment bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, size, arena);
       int length = SafetensorsHeader.checkLength(path.toString(), bytes.get(LONG, 0), size);
@@ -141,13 +139,15 @@ public final class SafetensorsFile implements AutoCloseable {
     }
   }
 
+  static List<Long> shapeOf(TensorSpec spec) {
+    return spec.shape().stream().map(Integer::longValue).toList();
+  }
+
   void check(StoredTensor tensor, TensorSpec spec) throws ModelFileException {
-    boolean fits = tensor.shape().equals(spec.shape().stream().map(Integer::longValue).toList());
-    if (!fits || !tensor.dtype().isFloating()) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s: %s of shape %s (expected F32, F16, BF16 or F64 of shape %s)",
-              where(tensor), tensor.dtype(), tensor.shape(), spec.shape()));
+    if (!tensor.shape().equals(shapeOf(spec)) || !tensor.dtype().isFloating()) {
+      throw ModelFileException.of(
+          "%s, tensor %s, offset %s: %s of shape %s (expected F32, F16, BF16 or F64 of shape %s)",
+          path, tensor.name(), tensor.offset(), tensor.dtype(), tensor.shape(), spec.shape());
     }
   }
 
@@ -301,10 +301,6 @@ public final class SafetensorsFile implements AutoCloseable {
 
   MemorySegment segment(StoredTensor tensor) {
     return bytes.asSlice(tensor.offset(), tensor.bytes());
-  }
-
-  private String where(StoredTensor tensor) {
-    return path + ", tensor " + tensor.name() + ", offset " + tensor.offset();
   }
 
   /** Unmaps the file. */

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -52,14 +51,12 @@ public final class SafetensorsHeader {
   static byte[] encode(List<StoredTensor> tensorsFromZero, Map<String, String> metadata) {
     ObjectNode root = JSON.createObjectNode();
     if (!metadata.isEmpty()) {
-      ObjectNode entries = root.putObject(METADATA);
-      metadata.forEach(entries::put);
+      metadata.forEach(root.putObject(METADATA)::put);
     }
     for (StoredTensor t : tensorsFromZero) {
       ObjectNode node = root.putObject(t.name());
       node.put("dtype", t.dtype().name());
-      ArrayNode shape = node.putArray("shape");
-      t.shape().forEach(shape::add);
+      t.shape().forEach(node.putArray("shape")::add);
       node.putArray("data_offsets").add(t.offset()).add(t.offset() + t.bytes());
     }
     byte[] json = root.toString().getBytes(StandardCharsets.UTF_8);
@@ -76,13 +73,12 @@ public final class SafetensorsHeader {
   /** Checks the header's length against the file's length and the maximum; returns it. */
   static int checkLength(String file, long headerBytes, long fileBytes) throws ModelFileException {
     if (headerBytes < 2 || headerBytes > MAX_BYTES || headerBytes > fileBytes - LENGTH_BYTES) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s, offset 0: header length=%s (expected 2 to %s: the file has %s bytes)",
-              file,
-              Long.toUnsignedString(headerBytes),
-              Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES),
-              fileBytes));
+      throw ModelFileException.of(
+          "%s, offset 0: header length=%s (expected 2 to %s: the file has %s bytes)",
+          file,
+          Long.toUnsignedString(headerBytes),
+          Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES),
+          fileBytes);
     }
     return (int) headerBytes;
   }
@@ -113,22 +109,18 @@ public final class SafetensorsHeader {
     Map<String, StoredTensor> byName = new LinkedHashMap<>();
     for (StoredTensor t : tensors) {
       if (t.offset() != end) {
-        throw new ModelFileException(
-            where(file, t.name())
-                + ": begins at offset "
-                + t.offset()
-                + " (expected "
-                + end
-                + (t.offset() < end ? ": it overlaps the previous tensor)" : ": there is a hole)"));
+        String why = t.offset() < end ? "it overlaps the previous tensor" : "there is a hole";
+        throw ModelFileException.of(
+            "%s: begins at offset %s (expected %s: %s)",
+            where(file, t.name()), t.offset(), end, why);
       }
       end += t.bytes();
       byName.put(t.name(), t);
     }
     if (end != fileBytes) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s, offset %s: the file has %s bytes (expected to end with its last tensor at %s)",
-              file, end, fileBytes, end));
+      throw ModelFileException.of(
+          "%s, offset %s: the file has %s bytes (expected to end with its last tensor at %s)",
+          file, end, fileBytes, end);
     }
     return byName;
   }
@@ -188,10 +180,9 @@ public final class SafetensorsHeader {
     long begin = offsets.get(0);
     long end = offsets.get(1);
     if (begin > end || end > fileBytes - start) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s: data_offsets=%s (expected begin <= end <= %s, the bytes of data in the file)",
-              where, offsets, fileBytes - start));
+      throw ModelFileException.of(
+          "%s: data_offsets=%s (expected begin <= end <= %s, the bytes of data in the file)",
+          where, offsets, fileBytes - start);
     }
     long bytes = dtype.bytes();
     try {
@@ -202,26 +193,16 @@ public final class SafetensorsHeader {
       throw new ModelFileException(where + ": shape=" + shape + " overflows 64 bits", e);
     }
     if (bytes != end - begin) {
-      throw new ModelFileException(
-          where
-              + ", offset "
-              + (start + begin)
-              + ": "
-              + (end - begin)
-              + " bytes (expected "
-              + bytes
-              + " for "
-              + dtype
-              + " of shape "
-              + shape
-              + ")");
+      throw ModelFileException.of(
+          "%s, offset %s: %s bytes (expected %s for %s of shape %s)",
+          where, start + begin, end - begin, bytes, dtype, shape);
     }
     return new StoredTensor(name, dtype, shape, start + begin, bytes);
   }
 
   private static Dtype dtype(String where, JsonNode node) throws ModelFileException {
     for (Dtype dtype : Dtype.values()) {
-      if (node.isTextual() && dtype.name().equals(node.textValue())) {
+      if (dtype.name().equals(node.textValue())) {
         return dtype;
       }
     }

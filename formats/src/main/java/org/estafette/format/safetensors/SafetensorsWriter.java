@@ -8,12 +8,11 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
+import org.apache.commons.io.function.IOConsumer;
 import org.estafette.format.ModelFileException;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -31,19 +30,12 @@ import org.estafette.notice.Require;
 public final class SafetensorsWriter {
   private static final int CHUNK = 1 << 20;
 
-  private final List<Source> sources = new ArrayList<>();
-  private final Set<String> names = new LinkedHashSet<>();
+  private final Map<String, Source> sources = new LinkedHashMap<>();
   private final Map<String, String> metadata = new LinkedHashMap<>();
 
   @FunctionalInterface
   public interface Sink {
     void write(ByteBuffer bytes) throws IOException;
-  }
-
-  /** Writes a tensor's data in chunks of bounded size. */
-  @FunctionalInterface
-  private interface Data {
-    void writeTo(Sink sink) throws IOException;
   }
 
   /** Gives a tensor's values when it is their turn to be written. */
@@ -53,7 +45,13 @@ public final class SafetensorsWriter {
     Float32Vector of(TensorSpec tensor) throws IOException;
   }
 
-  private record Source(String name, Dtype dtype, List<Long> shape, long bytes, Data data) {}
+  /** A tensor, whose {@code data} writes it in chunks of bounded size. */
+  private record Source(
+      String name, Dtype dtype, List<Long> shape, long bytes, IOConsumer<Sink> data) {
+    StoredTensor at(long offset) {
+      return new StoredTensor(name, dtype, shape, offset, bytes);
+    }
+  }
 
   public SafetensorsWriter metadata(String key, String value) {
     metadata.put(key, value);
@@ -91,19 +89,10 @@ public final class SafetensorsWriter {
    * @param dtype the vector's own, or F16 or BF16 for a float32 vector
    */
   public SafetensorsWriter add(TensorSpec spec, FlatVector vector, String name, Dtype dtype) {
-    Data data =
-        switch (vector) {
-          case Float32Vector f when dtype == Dtype.F32 -> sink -> floats(f.view(spec), sink);
-          case Float32Vector f -> sink -> halves(f.view(spec), name, dtype, sink);
-          case Float64Vector d -> sink -> doubles(d, spec, sink);
-        };
-    add(
-        name,
-        dtype,
-        spec.shape().stream().map(Integer::longValue).toList(),
-        spec.size() * dtype.bytes(),
-        data);
-    return this;
+    return switch (vector) {
+      case Float32Vector f -> add(spec, f::view, name, dtype);
+      case Float64Vector d -> add(spec, name, dtype, sink -> doubles(d, spec, sink));
+    };
   }
 
   /**
@@ -112,32 +101,30 @@ public final class SafetensorsWriter {
    * @param dtype F32, F16 or BF16
    */
   public SafetensorsWriter add(TensorSpec spec, Values values, String name, Dtype dtype) {
-    Data data =
-        dtype == Dtype.F32
-            ? sink -> floats(values.of(spec), sink)
-            : sink -> halves(values.of(spec), name, dtype, sink);
-    List<Long> shape = spec.shape().stream().map(Integer::longValue).toList();
-    add(name, dtype, shape, spec.size() * dtype.bytes(), data);
+    return dtype == Dtype.F32
+        ? add(spec, name, dtype, sink -> bytes(values.of(spec).segment(), sink))
+        : add(spec, name, dtype, sink -> halves(values.of(spec), name, dtype, sink));
+  }
+
+  private SafetensorsWriter add(TensorSpec spec, String name, Dtype dtype, IOConsumer<Sink> data) {
+    add(new Source(name, dtype, SafetensorsFile.shapeOf(spec), spec.size() * dtype.bytes(), data));
     return this;
   }
 
-  private void add(String name, Dtype dtype, List<Long> shape, long bytes, Data data) {
+  private void add(Source source) {
     Require.argument(
-        !name.equals(SafetensorsHeader.METADATA) && names.add(name),
+        !source.name().equals(SafetensorsHeader.METADATA)
+            && sources.putIfAbsent(source.name(), source) == null,
         "tensor %s: the name is taken (expected one not in %s)",
-        name,
-        names);
-    sources.add(new Source(name, dtype, shape, bytes, data));
+        source.name(),
+        sources.keySet());
   }
 
   /** Adds a tensor of a file as it is. The file must stay open until this one is written. */
   public void copy(SafetensorsFile file, StoredTensor tensor) {
-    add(
-        tensor.name(),
-        tensor.dtype(),
-        tensor.shape(),
-        tensor.bytes(),
-        copyOf(file.segment(tensor)));
+    MemorySegment from = file.segment(tensor);
+    IOConsumer<Sink> data = sink -> bytes(from, sink);
+    add(new Source(tensor.name(), tensor.dtype(), tensor.shape(), tensor.bytes(), data));
   }
 
   /**
@@ -156,21 +143,12 @@ public final class SafetensorsWriter {
               throw new IllegalArgumentException(
                   name + " is in " + stored.format() + " (expected floating-point numbers)");
         };
-    Data data =
+    IOConsumer<Sink> data =
         sink -> {
-          copyOf(stored.bytes()).writeTo(sink);
+          bytes(stored.bytes(), sink);
           stored.release();
         };
-    List<Long> shape = spec.shape().stream().map(Integer::longValue).toList();
-    add(name, dtype, shape, stored.bytes().byteSize(), data);
-  }
-
-  private static Data copyOf(MemorySegment bytes) {
-    return sink -> {
-      for (long done = 0; done < bytes.byteSize(); done += CHUNK) {
-        sink.write(bytes.asSlice(done, Math.min(CHUNK, bytes.byteSize() - done)).asByteBuffer());
-      }
-    };
+    add(new Source(name, dtype, SafetensorsFile.shapeOf(spec), stored.bytes().byteSize(), data));
   }
 
   public boolean isEmpty() {
@@ -183,52 +161,37 @@ public final class SafetensorsWriter {
    * @return the checksum (CRC32C) of each tensor, ordered by offset
    */
   public Map<StoredTensor, Integer> writeTo(Sink sink) throws IOException {
-    List<Source> ordered = new ArrayList<>(sources);
+    List<Source> ordered = new ArrayList<>(sources.values());
     // The sort is stable: tensors with the same element size stay in the order in which they were
     // added.
     ordered.sort(Comparator.comparingInt((Source s) -> -s.dtype().bytes()));
     List<StoredTensor> places = new ArrayList<>();
     long end = 0;
     for (Source s : ordered) {
-      places.add(new StoredTensor(s.name(), s.dtype(), s.shape(), end, s.bytes()));
+      places.add(s.at(end));
       end += s.bytes();
     }
     byte[] header = SafetensorsHeader.encode(places, metadata);
     sink.write(ByteBuffer.wrap(header));
     Map<StoredTensor, Integer> checksums = new LinkedHashMap<>();
     for (int i = 0; i < places.size(); i++) {
-      StoredTensor p = places.get(i);
+      Source source = ordered.get(i);
       CRC32C crc = new CRC32C();
-      ordered
-          .get(i)
-          .data()
-          .writeTo(bytes -> {
+      Sink summing =
+          bytes -> {
             crc.update(bytes.duplicate());
             sink.write(bytes);
-          });
-      checksums.put(
-          new StoredTensor(p.name(), p.dtype(), p.shape(), header.length + p.offset(), p.bytes()),
-          (int) crc.getValue());
+          };
+      source.data().accept(summing);
+      checksums.put(source.at(header.length + places.get(i).offset()), (int) crc.getValue());
     }
     return checksums;
   }
 
-  private static void floats(Float32Vector vector, Sink sink) throws IOException {
-    MemorySegment segment = vector.segment();
-    if (ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN) {
-      for (long done = 0; done < segment.byteSize(); done += CHUNK) {
-        long n = Math.min(CHUNK, segment.byteSize() - done);
-        sink.write(segment.asSlice(done, n).asByteBuffer());
-      }
-      return;
-    }
-    ByteBuffer chunk = ByteBuffer.allocate(CHUNK).order(ByteOrder.LITTLE_ENDIAN);
-    for (long i = 0; i < vector.length(); i++) {
-      chunk.putFloat(segment.getAtIndex(ValueLayout.JAVA_FLOAT, i));
-      if (!chunk.hasRemaining() || i + 1 == vector.length()) {
-        sink.write(chunk.flip());
-        chunk.clear();
-      }
+  /** Writes memory as it is, since the format and all supported machines are little-endian. */
+  private static void bytes(MemorySegment bytes, Sink sink) throws IOException {
+    for (long done = 0; done < bytes.byteSize(); done += CHUNK) {
+      sink.write(bytes.asSlice(done, Math.min(CHUNK, bytes.byteSize() - done)).asByteBuffer());
     }
   }
 
@@ -243,16 +206,13 @@ public final class SafetensorsWriter {
       short bits = dtype == Dtype.BF16 ? Dtype.bfloat16(value) : Float.floatToFloat16(value);
       float stored = dtype == Dtype.BF16 ? Dtype.ofBfloat16(bits) : Float.float16ToFloat(bits);
       if (Float.isInfinite(stored) && !Float.isInfinite(value)) {
-        throw new ModelFileException(
-            "the tensor "
-                + name
-                + " holds "
-                + value
-                + ", which "
-                + (dtype == Dtype.BF16
-                    ? "bf16 cannot store (expected a number of at most 3.38e38); use --dtype f32"
-                    : "f16 cannot store (expected a number of at most 65504); use --dtype bf16 or"
-                        + " f32"));
+        throw ModelFileException.of(
+            "the tensor %s holds %s, which %s",
+            name,
+            value,
+            dtype == Dtype.BF16
+                ? "bf16 cannot store (expected a number of at most 3.38e38); use --dtype f32"
+                : "f16 cannot store (expected a number of at most 65504); use --dtype bf16 or f32");
       }
       chunk.putShort(bits);
       if (!chunk.hasRemaining() || i + 1 == vector.length()) {

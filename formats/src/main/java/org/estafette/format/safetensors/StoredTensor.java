@@ -5,8 +5,6 @@ import java.util.List;
 /**
  * One tensor in a safetensors file.
  *
- * @param name its name
- * @param dtype element type
  * @param shape sizes of the dimensions, row-major; empty for a scalar
  * @param offset of its first byte from the start of the file
  * @param bytes its length in bytes

@@ -7,7 +7,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +19,6 @@ import org.estafette.format.ModelFileException;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
-import org.estafette.notice.Texts;
 import org.estafette.topology.NameSuggestion;
 
 /**
@@ -95,10 +94,9 @@ public final class WeightFiles implements AutoCloseable {
         new ObjectMapper().readTree(index.toFile()).path("weight_map").properties()) {
       String name = entry.getValue().asText();
       if (!isFileName(name)) {
-        throw new ModelFileException(
-            Texts.format(
-                "%s: tensor %s is in %s (expected a file in the same folder)",
-                index, entry.getKey(), name));
+        throw ModelFileException.of(
+            "%s: tensor %s is in %s (expected a file in the same folder)",
+            index, entry.getKey(), name);
       }
       SafetensorsFile file = opened.get(name);
       if (file == null) {
@@ -122,32 +120,25 @@ public final class WeightFiles implements AutoCloseable {
     // Trainer saves its arguments as a pickle too.
     pickles.remove("training_args.bin");
     if (Files.exists(folder.resolve("adapter_config.json"))) {
-      return new ModelFileException(
-          folder
-              + " has no "
-              + ADAPTERS
-              + " (expected it beside adapter_config.json)"
-              + (pickles.isEmpty()
-                  ? ""
-                  : "; a pickle can execute arbitrary code when loaded, so save the adapter again"
-                      + " with a recent peft"));
+      String advice =
+          "; a pickle can execute arbitrary code when loaded, so save the adapter again with a"
+              + " recent peft";
+      return ModelFileException.of(
+          "%s has no %s (expected it beside adapter_config.json)%s",
+          folder, ADAPTERS, pickles.isEmpty() ? "" : advice);
     }
     if (pickles.isEmpty()) {
       return new ModelFileException(
           folder + " has no weights (expected " + MODEL + " or " + INDEX + ")");
     }
-    pickles.sort(Comparator.naturalOrder());
-    return new ModelFileException(
-        Texts.format(
-                "%s has its weights in %s: a pickle, which can execute arbitrary code when loaded"
-                    + " (expected %s).",
-                folder, pickles.getFirst(), MODEL)
-            + " If you trust it, convert it with Python's transformers:\n"
+
+    return ModelFileException.of(
+        "%s has its weights in %s: a pickle, which can execute arbitrary code when loaded"
+            + " (expected %s). If you trust it, convert it with Python's transformers:\n"
             + "  python3 -c 'import sys, transformers as t; d = sys.argv[1];"
             + " t.AutoModelForCausalLM.from_pretrained(d, torch_dtype=\"auto\")"
-            + ".save_pretrained(d)' '"
-            + folder.toString().replace("'", "'\\''")
-            + "'");
+            + ".save_pretrained(d)' '%s'",
+        folder, Collections.min(pickles), MODEL, folder.toString().replace("'", "'\\''"));
   }
 
   public Set<String> names() {
@@ -216,13 +207,10 @@ public final class WeightFiles implements AutoCloseable {
   public SafetensorsFile file(String tensor) throws ModelFileException {
     SafetensorsFile file = byTensor.get(tensor);
     if (file == null) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s: no tensor %s (expected it among its %d tensors, such as %s)",
-              folder,
-              tensor,
-              byTensor.size(),
-              NameSuggestion.nearest(tensor, List.copyOf(names()))));
+      String nearest = NameSuggestion.nearest(tensor, List.copyOf(names()));
+      throw ModelFileException.of(
+          "%s: no tensor %s (expected it among its %d tensors, such as %s)",
+          folder, tensor, byTensor.size(), nearest);
     }
     return file;
   }
