@@ -105,7 +105,7 @@ public final class ChatReader {
             bad.add(batch.get(i), unlike);
           } else {
             note(read);
-            encoded.addAll(examples(batch.get(i), read));
+            encoded.addAll(examples(read));
           }
         }
       }
@@ -122,13 +122,10 @@ public final class ChatReader {
   public List<List<Question>> questions(
       List<RawRecord> batch, Predicate<Example> wanted, boolean everyAnswer) {
     List<List<Question>> questions = new ArrayList<>();
-    List<Outcome> outcomes = batch.parallelStream().map(this::read).toList();
-    for (int i = 0; i < batch.size(); i++) {
-      if (outcomes.get(i) instanceof Read read
-          && examples(batch.get(i), read).stream()
-              .anyMatch(each -> wanted.test(each.cut(context).getFirst()))) {
-        questions.add(
-            Question.of(batch.get(i), read.content(), read.fields(), encoder, !everyAnswer));
+    for (Outcome outcome : batch.parallelStream().map(this::read).toList()) {
+      if (outcome instanceof Read read
+          && examples(read).stream().anyMatch(each -> wanted.test(each.cut(context).getFirst()))) {
+        questions.add(Question.of(read.content(), read.fields(), encoder, !everyAnswer));
       }
     }
     questions.removeIf(List::isEmpty);
@@ -156,7 +153,7 @@ public final class ChatReader {
   }
 
   public boolean isAnswered(RawRecord record) {
-    return read(record) instanceof Read read && examples(record, read).getFirst().answered();
+    return read(record) instanceof Read read && examples(read).getFirst().answered();
   }
 
   public boolean isReadable(RawRecord record) {
@@ -205,7 +202,7 @@ public final class ChatReader {
                 + " none");
       }
       if (names.problems() && shape != ChatShape.PREFERENCE) {
-        return new Read(shape, fields, content, Question.problem(record, content, fields, encoder));
+        return new Read(shape, fields, content, Question.problem(content, fields, encoder));
       }
       if (skipsBad && fields.listsAnswers()) {
         // Learning only the first of several answers is a guess, which this option declines.
@@ -236,8 +233,8 @@ public final class ChatReader {
     return marked;
   }
 
-  private List<EncodedRecord> examples(RawRecord record, Read read) {
-    String place = record.file() + ", " + record.position();
+  private List<EncodedRecord> examples(Read read) {
+    String place = read.fields().record().place();
     List<Example> all = read.encoding().examples();
     long prompt = promptKey(read.content(), read.fields());
     records++;
@@ -247,9 +244,10 @@ public final class ChatReader {
       int alike = names.verbatim() ? 0 : differs < 0 ? chosen.length : differs;
       return List.of(new EncodedRecord(place, all, true, records, alike, prompt));
     }
-    Chat chat = chat(read.content());
     boolean answered =
-        chat == null || names.problems() || chat.turns().stream().anyMatch(Chat.Turn::learned);
+        !(read.content() instanceof ChatRecord.Single(Chat chat))
+            || names.problems()
+            || chat.turns().stream().anyMatch(Chat.Turn::learned);
     divided += all.size() > 1 ? 1 : 0;
     List<EncodedRecord> each = new ArrayList<>();
     for (Example example : all) {
@@ -279,28 +277,22 @@ public final class ChatReader {
         && (origin != ChatTokenizer.Origin.DEFAULT || fields.mentions("system"));
   }
 
-  private static @Nullable Chat chat(ChatRecord content) {
-    return content instanceof ChatRecord.Single(Chat chat) ? chat : null;
-  }
-
   private String unrecognised(RecordFields fields) {
     List<String> missing = names.named().stream().filter(name -> !fields.has(name)).toList();
     String seen =
         fields.all().isEmpty() ? "no fields" : "the fields " + VisibleText.listed(fields.all());
-    if (missing.isEmpty() && names.problems()) {
-      return "the record has "
-          + seen
-          + " (expected a value in prompt, question, problem or messages); name another field with"
-          + " --fields prompt=FIELD";
+    if (!missing.isEmpty()) {
+      return Texts.format(
+          "there is no value in %s, which data.fields names; the record has %s",
+          fields.label(missing.getFirst()), seen);
     }
-    return missing.isEmpty()
-        ? "the record has "
-            + seen
-            + " (expected values in messages, conversations, prompt and completion, instruction"
-            + " and output, or chosen and rejected)"
-        : Texts.format(
-            "there is no value in %s, which data.fields names; the record has %s",
-            fields.label(missing.getFirst()), seen);
+    String expected =
+        names.problems()
+            ? " (expected a value in prompt, question, problem or messages); name another field"
+                + " with --fields prompt=FIELD"
+            : " (expected values in messages, conversations, prompt and completion, instruction"
+                + " and output, or chosen and rejected)";
+    return "the record has " + seen + expected;
   }
 
   /** Why a record does not go with those before it; null if it does. */
@@ -358,12 +350,9 @@ public final class ChatReader {
         ignoredMarks.add(field);
       }
     }
-    Chat chat = chat(read.content());
-    if (chat != null && chat.turns().stream().anyMatch(ChatReader::isEmptyAnswer)) {
-      emptyAnswers++;
-    }
-    if (chat != null && chat.turns().stream().anyMatch(this::spellsEndOfTurn)) {
-      spelledEnds++;
+    if (read.content() instanceof ChatRecord.Single(Chat chat)) {
+      emptyAnswers += chat.turns().stream().anyMatch(ChatReader::isEmptyAnswer) ? 1 : 0;
+      spelledEnds += chat.turns().stream().anyMatch(this::spellsEndOfTurn) ? 1 : 0;
     }
     if (names.isGiven() && !read.fields().names().isGiven()) {
       withUsualNames++;
@@ -389,32 +378,25 @@ public final class ChatReader {
 
   public List<Notice> notices() {
     List<Notice> lines = new ArrayList<>();
-    String read =
-        shapes.stream().map(String::valueOf).collect(Collectors.joining(", "))
-            + (answerFields.isEmpty()
-                ? ""
-                : " with expected answers in " + VisibleText.listed(answerFields));
+    String read = shapes.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    if (!answerFields.isEmpty()) {
+      read += " with expected answers in " + VisibleText.listed(answerFields);
+    }
     if (templated) {
-      lines.add(
-          Notice.of(
-              Label.CHATS,
-              read
-                  + switch (tokenizer.origin()) {
-                    case MODEL -> ", in the model's chat template";
-                    case USER -> ", in the given chat template";
-                    case DEFAULT -> ", in a plain chat template, because the model has none";
-                    case LEARNED -> ", in the plain chat template that the model has learned";
-                    case NONE -> "";
-                  }));
+      String template =
+          switch (tokenizer.origin()) {
+            case MODEL -> ", in the model's chat template";
+            case USER -> ", in the given chat template";
+            case DEFAULT -> ", in a plain chat template, because the model has none";
+            case LEARNED -> ", in the plain chat template that the model has learned";
+            case NONE -> "";
+          };
+      lines.add(Notice.of(Label.CHATS, read + template));
     }
     if (untemplated) {
       boolean chosen = names.problems() || tokenizer.origin() == ChatTokenizer.Origin.NONE;
-      lines.add(
-          Notice.of(
-              Label.CHATS,
-              read
-                  + " as plain text"
-                  + (chosen ? "" : "; --fields prompt makes chats of such records")));
+      String advice = chosen ? "" : "; --fields prompt makes chats of such records";
+      lines.add(Notice.of(Label.CHATS, read + " as plain text" + advice));
     }
     if (untemplated && tokenizer.origin() == ChatTokenizer.Origin.MODEL) {
       lines.add(
@@ -425,11 +407,8 @@ public final class ChatReader {
         Notice.note("records that lack the fields of data.fields, and are read by the usual names"),
         lines);
     if (!unusedFields.isEmpty()) {
-      lines.add(
-          Notice.of(
-              Label.CHATS,
-              (names.problems() ? "fields passed only to reward functions: " : "unused fields: ")
-                  + VisibleText.listed(unusedFields)));
+      String which = names.problems() ? "fields passed only to reward functions" : "unused fields";
+      lines.add(Notice.of(Label.CHATS, which + ": " + VisibleText.listed(unusedFields)));
     }
     if (!unreadContext.isEmpty()) {
       lines.add(
@@ -460,30 +439,18 @@ public final class ChatReader {
               "the chat template ends an answer with no special token of this tokenizer, so"
                   + " the model will not learn to stop"));
     }
-    count(
-        listedAnswers,
-        Notice.caution(
-            "records with a list of answers, of which "
-                + (names.problems() ? "" : "the first is learned and ")
-                + "a score accepts any"),
-        lines);
-    count(
-        arrays,
-        Notice.caution(
-            "records with a list of answers, of which "
-                + (names.problems() ? "" : "the first is learned and ")
-                + "a score accepts any, except that json expects the whole array"),
-        lines);
+    String learned = names.problems() ? "" : "the first is learned and ";
+    String lists = "records with a list of answers, of which " + learned + "a score accepts any";
+    count(listedAnswers, Notice.caution(lists), lines);
+    count(arrays, Notice.caution(lists + ", except that json expects the whole array"), lines);
     count(
         emptyAnswers,
         Notice.caution("chats with an empty answer, which teaches the model to say nothing"),
         lines);
+    String spelled = "chats with " + VisibleText.of(encoder.endOfTurn()) + " in a message";
     count(
         spelledEnds,
-        Notice.caution(
-            "chats with "
-                + VisibleText.of(encoder.endOfTurn())
-                + " in a message, which the model reads as the end of a turn"),
+        Notice.caution(spelled + ", which the model reads as the end of a turn"),
         lines);
     count(
         markedAsBad,

@@ -22,13 +22,11 @@ public final class FieldSearch {
     unseen.removeIf(name -> record.fields().contains(name) || record.at(name) != null);
     if (!unseen.isEmpty() && seen.size() < MAX_NAMES) {
       seen.addAll(record.fields());
-      record
-          .values()
-          .forEach((name, value) -> {
-            if (value instanceof Map<?, ?> object) {
-              object.keySet().forEach(inner -> seen.add(name + "." + inner));
-            }
-          });
+      for (String name : record.values().keySet()) {
+        if (record.values().get(name) instanceof Map<?, ?> object) {
+          object.keySet().forEach(inner -> seen.add(name + "." + inner));
+        }
+      }
     }
   }
 

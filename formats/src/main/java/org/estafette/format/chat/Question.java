@@ -44,25 +44,19 @@ public record Question(
    * @param onlyLast whether the earlier answers of a chat are left out
    */
   static List<Question> of(
-      RawRecord record,
-      ChatRecord content,
-      RecordFields fields,
-      ChatEncoder encoder,
-      boolean onlyLast) {
-    List<Question> questions = new ArrayList<>();
-
+      ChatRecord content, RecordFields fields, ChatEncoder encoder, boolean onlyLast) {
     if (content instanceof ChatRecord.Untemplated plain) {
       Example example = encoder.encode(plain, ANY_CONTEXT).examples().getFirst();
-      add(record, example, plain.prompt(), List.of(), List.of(), fields, questions);
-      return questions;
+      return askedIn(example, plain.prompt(), List.of(), List.of(), fields);
     }
     Chat chat =
         content instanceof ChatRecord.Preferred pair
             ? onlyRead(pair.prompt()).followedBy(pair.chosen())
             : ((ChatRecord.Single) content).chat();
+    List<Question> questions = new ArrayList<>();
     for (int i = chat.turns().size() - 1; i >= 0 && (!onlyLast || questions.isEmpty()); i--) {
       if (chat.turns().get(i).learned()) {
-        ask(record, chat.until(i + 1), fields, encoder, questions);
+        ask(chat.until(i + 1), fields, encoder, questions);
       }
     }
     return questions.reversed();
@@ -74,17 +68,17 @@ public record Question(
    * @throws IllegalArgumentException if it asks nothing
    */
   static ChatEncoder.Encoding problem(
-      RawRecord record, ChatRecord content, RecordFields fields, ChatEncoder encoder) {
+      ChatRecord content, RecordFields fields, ChatEncoder encoder) {
     List<Question> found = new ArrayList<>();
     ChatEncoder.Encoding encoding;
     if (content instanceof ChatRecord.Untemplated(String prompt, List<String> answers)) {
       encoding = encoder.continued(prompt, answers.getFirst());
-      add(record, encoding.examples().getFirst(), prompt, List.of(), List.of(), fields, found);
+      found.addAll(askedIn(encoding.examples().getFirst(), prompt, List.of(), List.of(), fields));
     } else {
       Chat chat = ChatShape.answered(((ChatRecord.Single) content).chat(), fields);
       Require.argument(
           chat.turns().size() >= 2, "the prompt is empty (expected a text or messages)");
-      encoding = ask(record, chat, fields, encoder, found);
+      encoding = ask(chat, fields, encoder, found);
     }
     // Without a question nothing counts in the example, so it is left out and reported.
     Example example = found.isEmpty() ? encoding.examples().getLast() : found.getFirst().example();
@@ -109,21 +103,17 @@ public record Question(
 
   /** Adds the question for a chat's last turn. */
   private static ChatEncoder.Encoding ask(
-      RawRecord record, Chat chat, RecordFields fields, ChatEncoder encoder, List<Question> to) {
+      Chat chat, RecordFields fields, ChatEncoder encoder, List<Question> to) {
     Turn turn = chat.turns().getLast();
     Chat before = onlyRead(chat.until(chat.turns().size() - 1));
     Chat asked = before.followedBy(List.of(new Turn(turn.fields(), true, List.of())));
     ChatEncoder.Encoding encoding = encoder.encode(new ChatRecord.Single(asked), ANY_CONTEXT);
-    add(
-        record,
-        encoding.examples().getLast(),
+    Object prompt =
         fields.textOrMessages("prompt") instanceof String text
             ? text
-            : before.turns().stream().map(Turn::fields).toList(),
-        calls(turn),
-        chat.variables().get("tools") instanceof List<?> tools ? tools : List.of(),
-        fields,
-        to);
+            : before.turns().stream().map(Turn::fields).toList();
+    List<?> tools = chat.variables().get("tools") instanceof List<?> given ? given : List.of();
+    to.addAll(askedIn(encoding.examples().getLast(), prompt, calls(turn), tools, fields));
     return encoding;
   }
 
@@ -131,30 +121,24 @@ public record Question(
     return chat.with(chat.turns().stream().map(Turn::onlyRead).toList());
   }
 
-  private static void add(
-      RawRecord record,
-      Example example,
-      Object asked,
-      List<String> calls,
-      List<?> tools,
-      RecordFields fields,
-      List<Question> to) {
+  /** The question of an example; none if nothing comes before its answer. */
+  private static List<Question> askedIn(
+      Example example, Object asked, List<String> calls, List<?> tools, RecordFields fields) {
     int start = example.answerStart();
-    if (start > 0) {
-      String place = record.file() + ", " + record.position();
-      int[] answer = example.tokens(start, example.answerEnd());
-      to.add(
-          new Question(
-              place,
-              example.tokens(0, start),
-              answer,
-              asked,
-              calls,
-              tools,
-              fields.alternatives(),
-              fields.array(),
-              record.columns()));
+    if (start <= 0) {
+      return List.of();
     }
+    return List.of(
+        new Question(
+            fields.record().place(),
+            example.tokens(0, start),
+            example.tokens(start, example.answerEnd()),
+            asked,
+            calls,
+            tools,
+            fields.alternatives(),
+            fields.array(),
+            fields.record().columns()));
   }
 
   private static List<String> calls(Turn turn) {

@@ -25,6 +25,11 @@ public record RawRecord(
     Map<String, @Nullable Object> columns,
     boolean typed) {
 
+  /** The file and the position in it, for messages. */
+  public String place() {
+    return file + ", " + position;
+  }
+
   public RawRecord withColumns(Map<String, @Nullable Object> others, boolean areTyped) {
     return new RawRecord(file, position, fields, values, cells, fault, others, areTyped);
   }

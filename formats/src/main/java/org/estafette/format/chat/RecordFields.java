@@ -22,6 +22,10 @@ final class RecordFields {
     this.names = names;
   }
 
+  RawRecord record() {
+    return record;
+  }
+
   FieldNames names() {
     return names;
   }

@@ -166,11 +166,8 @@ public final class TextProvider implements FileProvider {
       }
     }
     if (!request.get(ChatData.FIELDS).isEmpty() || !request.get(CHAT_TEMPLATE).isEmpty()) {
-      notices(request)
-          .accept(
-              Notice.note(
-                  "data.fields and data.chat-template have no effect: the data is read as"
-                      + " text"));
+      String text = "data.fields and data.chat-template have no effect: the data is read as text";
+      notices(request).accept(Notice.note(text));
     }
     return Optional.empty();
   }

@@ -109,7 +109,10 @@ public final class PartialFile implements AutoCloseable {
       if (n < 0) {
         throw transfer.endedEarly(length);
       }
-      write(ByteBuffer.wrap(buffer, 0, n));
+      ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, n);
+      while (bytes.hasRemaining()) {
+        Uncheck.run(() -> out.write(bytes));
+      }
       digest.update(buffer, 0, n);
       length += n;
       if (length > furthest) {
@@ -117,16 +120,6 @@ public final class PartialFile implements AutoCloseable {
         retries.succeeded();
       }
       transfer.arrived(n, length);
-    }
-  }
-
-  private void write(ByteBuffer bytes) {
-    try {
-      while (bytes.hasRemaining()) {
-        out.write(bytes);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

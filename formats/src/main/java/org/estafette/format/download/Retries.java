@@ -3,6 +3,7 @@ package org.estafette.format.download;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import org.apache.commons.io.function.IOSupplier;
 
 /** Waits between attempts, and gives up when its {@link Patience} ends. Thread-safe. */
 public final class Retries {
@@ -17,11 +18,6 @@ public final class Retries {
      * @throws IOException the failure, if there is to be no other attempt
      */
     Duration after(IOException failure, int failures, Duration failingFor) throws IOException;
-  }
-
-  @FunctionalInterface
-  public interface Request<T> {
-    T send() throws IOException;
   }
 
   private final Patience patience;
@@ -40,10 +36,10 @@ public final class Retries {
   }
 
   /** Sends a request until it is answered. */
-  public <T> T get(Request<T> request) throws IOException {
+  public <T> T get(IOSupplier<T> request) throws IOException {
     while (true) {
       try {
-        T answer = request.send();
+        T answer = request.get();
         succeeded();
         return answer;
       } catch (IOException e) {

@@ -1,5 +1,6 @@
 package org.estafette.format.hub;
 
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,14 +38,7 @@ record AddressRange(InetAddress base, int bits) {
 
   private boolean includes(byte[] other) {
     byte[] own = base.getAddress();
-    if (own.length != other.length) {
-      return false;
-    }
-    for (int bit = 0; bit < bits; bit++) {
-      if (((own[bit / Byte.SIZE] ^ other[bit / Byte.SIZE]) & (0x80 >> (bit % Byte.SIZE))) != 0) {
-        return false;
-      }
-    }
-    return true;
+    BigInteger differing = new BigInteger(1, own).xor(new BigInteger(1, other));
+    return own.length == other.length && differing.bitLength() <= Byte.SIZE * own.length - bits;
   }
 }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.estafette.cache.CacheFiles;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.Snapshot.NotCachedException;
 import org.estafette.platform.Folders;
@@ -214,26 +215,21 @@ public final class DataSetFiles {
     return snapshot.folder().resolve(file);
   }
 
-  /** Writes files into an empty folder. */
-  @FunctionalInterface
-  public interface Content {
-    void writeTo(Path folder) throws IOException;
-  }
-
   /**
    * A folder of files that are made from those of the data set, once. It appears whole or not at
    * all.
    *
    * @param key all that decides the content, as values of JSON
+   * @param content writes the files into an empty folder
    */
-  public Path derivedFolder(List<?> key, Content content) throws IOException {
+  public Path derivedFolder(List<?> key, CacheFiles.Writer content) throws IOException {
     Path folder = location(key);
     if (Files.isDirectory(folder)) {
       return folder;
     }
     Path draft = folder.resolveSibling("." + UUID.randomUUID() + ".tmp");
     try {
-      content.writeTo(Files.createDirectories(draft));
+      content.write(Files.createDirectories(draft));
       Files.move(draft, folder, StandardCopyOption.ATOMIC_MOVE);
     } catch (FileSystemException e) {
       // Another process may have been faster.

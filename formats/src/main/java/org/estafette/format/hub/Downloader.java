@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +11,6 @@ import org.estafette.cache.Sizes;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Retries;
-import org.estafette.format.download.Transfer;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.ProgressPrinter;
@@ -20,28 +18,14 @@ import org.estafette.notice.Texts;
 import org.estafette.platform.Flock;
 
 /** Brings files of one commit into the cache. A file appears there only with the right hash. */
-final class Downloader {
+record Downloader(
+    HubName pinned,
+    HubApi api,
+    CachedRepository cache,
+    ProgressPrinter progress,
+    HubSettings settings) {
   /** The limit of huggingface_hub. A mirror may serve larger files, so they are still tried. */
   private static final long MAX_HTTP_BYTES = 50_000_000_000L;
-
-  private final HubName pinned;
-  private final HubApi api;
-  private final CachedRepository cache;
-  private final ProgressPrinter progress;
-  private final HubSettings settings;
-
-  Downloader(
-      HubName pinned,
-      HubApi api,
-      CachedRepository cache,
-      ProgressPrinter progress,
-      HubSettings settings) {
-    this.settings = settings;
-    this.pinned = pinned;
-    this.api = api;
-    this.cache = cache;
-    this.progress = progress;
-  }
 
   /** Fetches files in the given order, if the disk has room for all of them. */
   void fetch(List<String> names) throws IOException {
@@ -96,11 +80,10 @@ final class Downloader {
     long free = cache.freeBytes();
     // Some network file systems report no size at all.
     if (free > 0 && bytes > free) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s needs %s, but the disk of %s has %s free; make room, or name another folder in"
-                  + " HF_HUB_CACHE",
-              pinned.repository(), Sizes.bytes(bytes), cache, Sizes.bytes(free)));
+      throw ModelFileException.of(
+          "%s needs %s, but the disk of %s has %s free; make room, or name another folder in"
+              + " HF_HUB_CACHE",
+          pinned.repository(), Sizes.bytes(bytes), cache, Sizes.bytes(free));
     }
     progress.line(
         Notice.of(
@@ -133,47 +116,25 @@ final class Downloader {
       throw Objects.requireNonNull(e.getCause());
     }
     if (!hash.equals(file.tag())) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s: %s arrived damaged twice, with the hash %s (expected %s); check the proxy or"
-                  + " mirror, if you use one",
-              pinned.repository(), file.name(), hash, file.tag()));
+      throw ModelFileException.of(
+          "%s: %s arrived damaged twice, with the hash %s (expected %s); check the proxy or"
+              + " mirror, if you use one",
+          pinned.repository(), file.name(), hash, file.tag());
     }
   }
 
-  private final class FromHub implements Transfer {
-    private final RemoteFile file;
+  private final class FromHub extends RemoteFile.Download {
     private final boolean quiet = settings.isOn("HF_HUB_DISABLE_PROGRESS_BARS");
     private final long began = System.nanoTime();
     private long received;
 
     FromHub(RemoteFile file) {
-      this.file = file;
-    }
-
-    @Override
-    public long size() {
-      return file.size();
-    }
-
-    @Override
-    public String digest() {
-      return file.tag();
-    }
-
-    @Override
-    public MessageDigest newDigest() {
-      return file.newDigest();
+      super(file);
     }
 
     @Override
     public InputStream open(PartialFile partial) throws IOException {
       return api.open(pinned, file.name(), partial.length()).bodyAfter(partial);
-    }
-
-    @Override
-    public IOException endedEarly(long length) {
-      return new TransferException("the transfer ended early", null);
     }
 
     @Override

@@ -16,7 +16,6 @@ import org.estafette.format.hub.Snapshot.NotCachedException;
 import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.notice.Notice;
 import org.estafette.notice.ProgressPrinter;
-import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,16 +27,8 @@ public final class Hub {
   private static final Set<Path> USED_ALONE = ConcurrentHashMap.newKeySet();
 
   private static final Snapshot.Source NO_SOURCE =
-      new Snapshot.Source() {
-        @Override
-        public @Nullable Set<String> files() {
-          return null;
-        }
-
-        @Override
-        public void fetch(List<String> files) throws IOException {
-          throw new NotCachedException(files.getFirst());
-        }
+      files -> {
+        throw new NotCachedException(files.getFirst());
       };
 
   private final HubSettings settings;
@@ -97,8 +88,7 @@ public final class Hub {
 
   /** Whether a failure is one of the network or the server, and so says nothing about the files. */
   public static boolean isOutage(@Nullable Throwable failure) {
-    return failure instanceof TransferException
-        || (failure != null && isOutage(failure.getCause()));
+    return HubHttp.has(failure, TransferException.class);
   }
 
   /** Whether the Hub has refused a request, which says nothing about the files either. */
@@ -267,10 +257,9 @@ public final class Hub {
       throws IOException {
     String commit = cache.commit(name);
     if (commit == null) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s: there is no such folder, the cache %s has no such model, and %s",
-              name, settings.cache(), reason));
+      throw ModelFileException.of(
+          "%s: there is no such folder, the cache %s has no such model, and %s",
+          name, settings.cache(), reason);
     }
     try {
       return select(new Snapshot(name.at(commit), cache, NO_SOURCE), selection);

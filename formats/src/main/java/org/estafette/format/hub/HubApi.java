@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.commons.io.function.IOFunction;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubHttp.Answer;
@@ -82,11 +83,7 @@ final class HubApi implements AutoCloseable {
 
   /** Waits through any outage, unless this machine seems to have no network. */
   Retries retries() {
-    return retries(patience, Reach.NOWHERE);
-  }
-
-  private Retries retries(Duration limit, Reach least) {
-    return new Retries(patience(limit, least));
+    return new Retries(patience(patience, Reach.NOWHERE));
   }
 
   private Retries.Patience patience(Duration limit, Reach least) {
@@ -171,7 +168,7 @@ final class HubApi implements AutoCloseable {
    * @throws TransferException if it cannot be reached
    */
   Listing list(HubName name, boolean patient) throws IOException {
-    return retries(patient ? patience : HubPatience.BRIEF, worthWaiting(name))
+    return new Retries(patience(patient ? patience : HubPatience.BRIEF, worthWaiting(name)))
         .get(() -> listOnce(name));
   }
 
@@ -235,7 +232,7 @@ final class HubApi implements AutoCloseable {
     String below = folder.isEmpty() ? "" : "/" + encoded(folder.replaceFirst("/$", ""));
     String tree = api(pinned) + "/tree/" + pinned.revision() + below;
     boolean[] begun = {false};
-    HubTree.Server server =
+    IOFunction<URI, Answer> server =
         address -> {
           Answer answer = ask("GET", address);
           begun[0] = true;
@@ -288,36 +285,33 @@ final class HubApi implements AutoCloseable {
 
   /** Whether a commit has a file that its listing may have left out. */
   boolean has(HubName pinned, String file) throws IOException {
-    return retries()
-        .get(() -> {
-          try (Answer answer = ask("HEAD", address(pinned, file))) {
-            if (answer.status() != 200 && answer.status() != 404) {
-              throw refusalOfFile(pinned, file, answer);
-            }
-            return answer.status() == 200;
-          }
-        });
+    return head(pinned, file, Set.of(200, 404)).status() == 200;
   }
 
   /** Asks for the hash and size of a file. */
   RemoteFile describe(HubName pinned, String file) throws IOException {
+    Answer answer = head(pinned, file, Set.of(200));
+    String tag = answer.tag().replaceFirst("^W/", "").replace("\"", "");
+    String linked = answer.header("X-Linked-Size");
+    String size = linked.isEmpty() ? answer.header("Content-Length") : linked;
+    if (!RemoteFile.isTag(tag) || !size.matches("[0-9]{1,16}")) {
+      throw ModelFileException.of(
+          "%s: %s gives no hash or no size of %s, so it could not be checked (expected the Hub's"
+              + " ETag and Content-Length)",
+          pinned, http().endpoint(), file);
+    }
+    return new RemoteFile(file, tag, Long.parseLong(size));
+  }
+
+  /** The headers of a file, whose status is one of those that are accepted. */
+  private Answer head(HubName pinned, String file, Set<Integer> accepted) throws IOException {
     return retries()
         .get(() -> {
           try (Answer answer = ask("HEAD", address(pinned, file))) {
-            if (answer.status() != 200) {
+            if (!accepted.contains(answer.status())) {
               throw refusalOfFile(pinned, file, answer);
             }
-            String tag = answer.tag().replaceFirst("^W/", "").replace("\"", "");
-            String linked = answer.header("X-Linked-Size");
-            String size = linked.isEmpty() ? answer.header("Content-Length") : linked;
-            if (!RemoteFile.isTag(tag) || !size.matches("[0-9]{1,16}")) {
-              throw new ModelFileException(
-                  Texts.format(
-                      "%s: %s gives no hash or no size of %s, so it could not be checked (expected"
-                          + " the Hub's ETag and Content-Length)",
-                      pinned, http().endpoint(), file));
-            }
-            return new RemoteFile(file, tag, Long.parseLong(size));
+            return answer;
           }
         });
   }
@@ -359,17 +353,14 @@ final class HubApi implements AutoCloseable {
 
   /** Why an answer has no content. */
   IOException refusalOfFile(HubName pinned, String file, Answer answer) throws IOException {
+    if (answer.address().equals(address(pinned, file))
+        || !answer.header("X-Error-Code").isEmpty()) {
+      return refusal(pinned, file, answer);
+    }
     // A signed address may have expired, and the next attempt gets a new one.
-    return !answer.address().equals(address(pinned, file))
-            && answer.header("X-Error-Code").isEmpty()
-        ? new TransferException(
-            Texts.format(
-                "the host that stores it, %s, answers %s",
-                HubHttp.host(answer.address()), answer.status()),
-            Reach.STORAGE,
-            Duration.ZERO,
-            null)
-        : refusal(pinned, file, answer);
+    String host = "the host that stores it, " + HubHttp.host(answer.address());
+    return new TransferException(
+        host + ", answers " + answer.status(), Reach.STORAGE, Duration.ZERO, null);
   }
 
   private ModelFileException refusal(HubName name, @Nullable String file, Answer answer)

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.function.IOFunction;
 import org.estafette.format.download.Retries;
 import org.estafette.format.hub.HubHttp.Answer;
 
@@ -21,8 +22,11 @@ import org.estafette.format.hub.HubHttp.Answer;
  *
  * <p>The Hub may cut a commit's own list at 1,000 files. If a mirror has no full list, the user is
  * told, and the files that were named are used.
+ *
+ * @param server answers a GET
+ * @param tree the address of the folder's tree
  */
-final class HubTree {
+record HubTree(IOFunction<URI, Answer> server, String tree, Retries retries) {
   /** The Hub puts 1,000 entries on a page. */
   private static final int MAX_PAGES = 1000;
 
@@ -32,28 +36,10 @@ final class HubTree {
   private static final Pattern NEXT = Pattern.compile("<([^<>]*)>[^<]*\\brel=\"?next\\b");
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  @FunctionalInterface
-  interface Server {
-    Answer get(URI address) throws IOException;
-  }
-
-  private final Server server;
-  private final String tree;
-  private final Retries retries;
-
   /**
    * @param next the link to the following page; empty on the last
    */
   private record Page(Map<String, Long> files, String next) {}
-
-  /**
-   * @param tree the address of the folder's tree
-   */
-  HubTree(Server server, String tree, Retries retries) {
-    this.server = server;
-    this.tree = tree;
-    this.retries = retries;
-  }
 
   /**
    * The sizes of the files by their paths, with −1 if the server does not tell. Empty if it has no
@@ -88,7 +74,7 @@ final class HubTree {
 
   /** A server that has given one page has such lists, so it is in trouble if it gives no more. */
   private Optional<Page> read(URI address, boolean first) throws IOException {
-    try (Answer answer = server.get(address)) {
+    try (Answer answer = server.apply(address)) {
       if (first && answer.header("X-Error-Code").equals("EntryNotFound")) {
         return Optional.of(new Page(Map.of(), ""));
       }

@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -19,7 +18,6 @@ import org.estafette.format.download.Transfer;
 import org.estafette.format.hub.HubHttp.Answer;
 import org.estafette.format.hub.TransferException.Reach;
 import org.estafette.notice.Notice;
-import org.estafette.platform.Sha256;
 
 /**
  * Fetches a wheel from an index of Python packages, with the proxies and authorities of the Hub.
@@ -63,9 +61,16 @@ public final class PackageIndex {
     try (HubHttp http = new HubHttp(settings, open, login)) {
       Retries retries = retries(notices);
       URI page = URI.create(open + "/" + wheel.name().split("-", -1)[0] + "/");
-      URI file = retries.get(() -> link(http, page, wheel));
+      URI address = retries.get(() -> link(http, page, wheel));
       Path partial = target.resolveSibling(target.getFileName() + ".partial");
-      String hash = PartialFile.fetch(new FromIndex(http, file, wheel), partial, target, retries);
+      Transfer transfer =
+          new RemoteFile.Download(new RemoteFile(wheel.name(), wheel.sha256(), wheel.size())) {
+            @Override
+            public InputStream open(PartialFile begun) throws IOException {
+              return get(http, address, begun.length()).bodyAfter(begun);
+            }
+          };
+      String hash = PartialFile.fetch(transfer, partial, target, retries);
       if (!hash.equals(wheel.sha256())) {
         throw new IOException(
             "it arrived twice with the hash " + hash + " (expected " + wheel.sha256() + ")");
@@ -110,37 +115,10 @@ public final class PackageIndex {
 
   private static Answer get(HubHttp http, URI address, long from) throws IOException {
     Answer answer = http.send("GET", address, HubHttp.rangeFrom(from), TIMEOUT);
-    if (answer.status() != 200 && answer.status() != 206) {
+    if (!answer.hasContent()) {
       answer.close();
       throw new IOException(address.getHost() + " answers " + answer.status());
     }
     return answer;
-  }
-
-  private record FromIndex(HubHttp http, URI file, Wheel wheel) implements Transfer {
-    @Override
-    public long size() {
-      return wheel.size();
-    }
-
-    @Override
-    public String digest() {
-      return wheel.sha256();
-    }
-
-    @Override
-    public MessageDigest newDigest() {
-      return Sha256.start();
-    }
-
-    @Override
-    public InputStream open(PartialFile partial) throws IOException {
-      return get(http, file, partial.length()).bodyAfter(partial);
-    }
-
-    @Override
-    public IOException endedEarly(long length) {
-      return new TransferException("the transfer ended early", null);
-    }
   }
 }

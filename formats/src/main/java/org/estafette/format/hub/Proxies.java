@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import okhttp3.Credentials;
 import okhttp3.Request;
 import org.estafette.format.ModelFileException;
-import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,12 +72,11 @@ final class Proxies extends ProxySelector {
     }
     URI proxy = parse(given.contains("://") ? given : "http://" + given);
     if (proxy == null) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s_PROXY or ALL_PROXY is %s (expected http://[user:password@]host[:port], or the"
-                  + " same with socks5 or socks5h, with special characters in %%XX form)",
-              target.getScheme().toUpperCase(Locale.ROOT),
-              given.replaceFirst("^(\\w+://)?.*@", "$1…@")));
+      throw ModelFileException.of(
+          "%s_PROXY or ALL_PROXY is %s (expected http://[user:password@]host[:port], or the"
+              + " same with socks5 or socks5h, with special characters in %%XX form)",
+          target.getScheme().toUpperCase(Locale.ROOT),
+          given.replaceFirst("^(\\w+://)?.*@", "$1…@"));
     }
     return proxy;
   }

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.estafette.format.ModelFileException;
-import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** The files of one commit, as a folder in the cache that gets those which are asked for. */
@@ -30,7 +29,9 @@ public final class Snapshot {
 
   interface Source {
     /** The commit's files; null if only the cache is used. */
-    @Nullable Set<String> files() throws IOException;
+    default @Nullable Set<String> files() throws IOException {
+      return null;
+    }
 
     /** The same, but null too if listing them takes more than one request. */
     default @Nullable Set<String> fewFiles() throws IOException {
@@ -74,13 +75,11 @@ public final class Snapshot {
     if (cache.lacks(name.revision(), file)) {
       return false;
     }
-    if (listed == null) {
-      listed = source.files();
-    }
-    if (listed != null && !listed.contains(file)) {
+    Set<String> all = files();
+    if (all != null && !all.contains(file)) {
       cache.setLacking(name.revision(), file);
     }
-    return listed != null && listed.contains(file);
+    return all != null && all.contains(file);
   }
 
   /** As {@link #has}, for a commit that may have too many files to list. */
@@ -129,10 +128,9 @@ public final class Snapshot {
 
   private boolean isCached(String file) throws ModelFileException {
     if (!(name.dataSet() ? NESTED : FILE).matcher(file).matches()) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s refers to %s (expected a file in the same folder)",
-              name, file.replaceAll("\\p{Cc}", "?")));
+      throw ModelFileException.of(
+          "%s refers to %s (expected a file in the same folder)",
+          name, file.replaceAll("\\p{Cc}", "?"));
     }
     return Files.isRegularFile(folder().resolve(file));
   }

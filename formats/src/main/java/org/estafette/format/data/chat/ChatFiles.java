@@ -59,12 +59,9 @@ record ChatFiles(CorpusStream corpus, FieldNames names) {
       Beginning first = beginning(file, textField);
       emptyChats |= first.emptyChats;
       if (first.text && !first.chats.isEmpty()) {
+        String advice = "to learn only the answers in them, add --fields " + first.chats;
         notices.accept(
-            Notice.note(
-                "the records are read as the text in \""
-                    + textField
-                    + "\"; to learn only the answers in them, add --fields "
-                    + first.chats));
+            Notice.note("the records are read as the text in \"" + textField + "\"; " + advice));
       }
       if (first.text || !first.chats.isEmpty()) {
         return !first.text;

@@ -1,6 +1,5 @@
 package org.estafette.format.data.chat;
 
-import java.io.File;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,28 +19,20 @@ import org.estafette.algorithm.data.Examples;
 import org.estafette.format.chat.HeldOutExamples.Row;
 import org.estafette.format.chat.Question;
 import org.estafette.format.data.corpus.CorpusStream;
+import org.estafette.format.data.corpus.FileTally;
 import org.estafette.format.data.folder.DocumentCandidate;
 import org.estafette.platform.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /** Notes which file each record of chats comes from, and describes the examples by content. */
 final class ChatTrace {
-  private static final class Source {
-    final long bytes;
-    long training;
-    long validation;
 
-    Source(File file) {
-      this.bytes = file.length();
-    }
-  }
-
-  private final Map<Path, Source> files = new LinkedHashMap<>();
-  private final IdentityHashMap<Row, Source> sources = new IdentityHashMap<>();
+  private final Map<Path, FileTally> files = new LinkedHashMap<>();
+  private final IdentityHashMap<Row, FileTally> sources = new IdentityHashMap<>();
   private @Nullable CorpusStream corpus;
   private int index;
   private String label = "";
-  private @Nullable Source source;
+  private @Nullable FileTally source;
 
   /**
    * Notes a record, and returns it. Records must come in the order of their files.
@@ -58,7 +49,7 @@ final class ChatTrace {
       DocumentCandidate next = from.files().get(index++);
       label = from.label(next) + ", ";
       Path path = Files.isDirectory(from.path()) ? from.path().resolve(next.name()) : from.path();
-      source = files.computeIfAbsent(path, file -> new Source(file.toFile()));
+      source = files.computeIfAbsent(path, FileTally::new);
     }
     sources.put(row, source);
     return row;
@@ -66,22 +57,18 @@ final class ChatTrace {
 
   /** Describes the records once they are split. */
   Examples.Trace of(List<Row> training, List<Row> validation) {
-    training.forEach(row -> sourceOf(row).training += tokens(row));
-    validation.forEach(row -> sourceOf(row).validation += tokens(row));
+    training.forEach(row -> sourceOf(row).add(tokens(row), true));
+    validation.forEach(row -> sourceOf(row).add(tokens(row), false));
     List<CorpusPiece> pieces =
-        files.entrySet().stream()
-            .filter(file -> file.getValue().training + file.getValue().validation > 0)
-            .map(file -> {
-              Source its = file.getValue();
-              return new CorpusPiece(
-                  file.getKey().toString(), 0, its.bytes, its.training, its.validation);
-            })
+        files.values().stream()
+            .map(FileTally::piece)
+            .filter(piece -> piece.trainingTokens() + piece.validationTokens() > 0)
             .toList();
     String trained = digest("", training);
     return new Examples.Trace(pieces, digest(trained, validation), trained);
   }
 
-  private Source sourceOf(Row row) {
+  private FileTally sourceOf(Row row) {
     return Objects.requireNonNull(sources.get(row));
   }
 

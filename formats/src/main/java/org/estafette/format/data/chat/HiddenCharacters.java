@@ -36,8 +36,7 @@ final class HiddenCharacters {
     search(record.values(), found);
     for (Kind kind : found) {
       counts.merge(kind, 1L, Long::sum);
-      firstPlaces.computeIfAbsent(
-          kind, _ -> VisibleText.of(record.file() + ", " + record.position()));
+      firstPlaces.computeIfAbsent(kind, _ -> VisibleText.of(record.place()));
     }
   }
 

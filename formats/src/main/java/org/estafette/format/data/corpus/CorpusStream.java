@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.commons.io.function.IOPredicate;
 import org.apache.commons.io.input.ProxyInputStream;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.UnicodeText;
@@ -62,11 +63,6 @@ public final class CorpusStream implements AutoCloseable {
 
   /** Shards tend to be alike, so a few notices stand for all. */
   private static final int MAX_CSV_NOTICES = 4;
-
-  @FunctionalInterface
-  public interface RecordReader {
-    boolean read(Records records) throws IOException;
-  }
 
   /** Opens rows of Parquet, as {@link ParquetRecords#open} does. */
   @FunctionalInterface
@@ -149,13 +145,9 @@ public final class CorpusStream implements AutoCloseable {
     }
     long size = DataPaths.size(path);
     StreamReader.Opener stream = () -> Files.newInputStream(path);
+    long changed = path.toFile().lastModified();
     DocumentCandidate file =
-        new DocumentCandidate(
-            DataPaths.fileName(path),
-            size,
-            path.toFile().lastModified(),
-            () -> StreamReader.read(path.toString(), (int) size, stream),
-            stream);
+        DocumentCandidate.of(path.toString(), DataPaths.fileName(path), size, changed, stream);
     return new CorpusStream(path, true, options, null, List.of(file), List.of(), null);
   }
 
@@ -427,18 +419,14 @@ public final class CorpusStream implements AutoCloseable {
    * error.
    */
   public boolean isMostlyRecords() {
-    return 2
-            * files.stream()
-                .filter(file -> format(file) != DataFile.TEXT)
-                .mapToLong(DocumentCandidate::size)
-                .sum()
-        >= size();
+    return 2 * files.stream().filter(this::hasRecords).mapToLong(DocumentCandidate::size).sum()
+        >= size;
   }
 
   private boolean records(DocumentCandidate file, String source, StreamedDocument.Sink sink)
       throws UnreadableDataException {
     RecordTexts texts = new RecordTexts(label(file), field);
-    RecordReader reader =
+    IOPredicate<Records> reader =
         rows -> {
           if (sampled != null) {
             rows.decodeJson();
@@ -456,14 +444,14 @@ public final class CorpusStream implements AutoCloseable {
    * @param nested whether columns may hold more than strings
    */
   public boolean records(
-      DocumentCandidate file, Set<String> wanted, boolean nested, RecordReader reader)
+      DocumentCandidate file, Set<String> wanted, boolean nested, IOPredicate<Records> reader)
       throws UnreadableDataException {
     try (InputStream in = stream(file);
         Records records =
             format(file) == DataFile.PARQUET
                 ? parquet(file, wanted, nested)
                 : format(file).open(label(file), in, encoding, options.csv(), wanted, nested)) {
-      boolean more = reader.read(records);
+      boolean more = reader.test(records);
       if (records instanceof CsvRecords csv) {
         csvNotices.put(file.name(), csv.notices());
       }

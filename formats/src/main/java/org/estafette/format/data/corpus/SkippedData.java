@@ -68,44 +68,40 @@ public final class SkippedData {
         return;
       }
       Charset encoding = TextDecoder.charset(options.encoding());
-      long text = 0;
-      for (DocumentCandidate file : largestFirst(all.files())) {
-        // Most folders are decided by their larger files, so the others are not opened.
-        if (2 * text >= all.size()) {
-          break;
-        }
-        text += kind(file, encoding) == Kind.TEXT ? file.size() : 0;
-      }
-      if (2 * text < all.size()) {
-        refuseIfLarger(path, all.files(), text, encoding);
+      long readable = textUpTo(Math.ceilDiv(all.size(), 2), all.files(), encoding);
+      if (2 * readable < all.size()) {
+        refuseIfLarger(path, all.files(), readable, encoding);
       }
       List<String> strays =
-          DocumentCandidate.names(
-              all.files().stream()
-                  .filter(file ->
-                      TokenFileNames.isNamed(file.name())
-                          && kind(file, encoding) == Kind.UNREAD_DATA)
-                  .toList());
+          all.files().stream()
+              .filter(file -> TokenFileNames.isNamed(file.name()))
+              .filter(file -> kind(file, encoding) == Kind.UNREAD_DATA)
+              .map(DocumentCandidate::name)
+              .toList();
       if (!strays.isEmpty()) {
+        String text = "reading the text, and not " + SplitFiles.listed(strays);
         notices.accept(
             Notice.of(
-                Label.FILES,
-                "reading the text, and not "
-                    + SplitFiles.listed(strays)
-                    + "; to train on tokens, give them alone, with --tokenizer"));
+                Label.FILES, text + "; to train on tokens, give them alone, with --tokenizer"));
       }
     }
   }
 
   public static boolean hasLessText(List<DocumentCandidate> files, long bytes) {
+    return textUpTo(bytes, files, StandardCharsets.UTF_8) < bytes;
+  }
+
+  /** The bytes of text in some files, counted only until there are enough. */
+  private static long textUpTo(long enough, List<DocumentCandidate> files, Charset encoding) {
     long text = 0;
     for (DocumentCandidate file : largestFirst(files)) {
-      if (text >= bytes) {
+      // Most folders are decided by their larger files, so the others are not opened.
+      if (text >= enough) {
         break;
       }
-      text += kind(file, StandardCharsets.UTF_8) == Kind.TEXT ? file.size() : 0;
+      text += kind(file, encoding) == Kind.TEXT ? file.size() : 0;
     }
-    return text < bytes;
+    return text;
   }
 
   /** Refuses a path if its unreadable files have more bytes than are used. */

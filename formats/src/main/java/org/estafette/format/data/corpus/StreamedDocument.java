@@ -30,17 +30,13 @@ public record StreamedDocument(String source, long key, long size, Pieces pieces
   /** Receives pieces. All but the last end at a line boundary, unless a line is too long. */
   @FunctionalInterface
   public interface Reader {
-    /**
-     * @return whether more are wanted
-     */
+    /** Returns whether more are wanted. */
     boolean accept(byte[] piece) throws UnreadableDataException;
   }
 
   @FunctionalInterface
   public interface Sink {
-    /**
-     * @return whether more are wanted
-     */
+    /** Returns whether more are wanted. */
     boolean accept(StreamedDocument document) throws UnreadableDataException;
   }
 

@@ -27,16 +27,12 @@ import org.apache.arrow.flatbuf.KeyValue;
 import org.apache.arrow.flatbuf.Precision;
 import org.apache.arrow.flatbuf.Timestamp;
 import org.apache.arrow.flatbuf.Type;
+import org.apache.commons.io.function.IOFunction;
 import org.estafette.format.chat.JsonValues;
 import org.jspecify.annotations.Nullable;
 
 /** A column of an Arrow file, with its buffers in the current batch. */
 final class ArrowColumn {
-  /** Reads the buffers of a batch, in ascending order. */
-  @FunctionalInterface
-  interface Buffers {
-    ByteBuffer read(int index) throws IOException;
-  }
 
   private static final List<ChronoUnit> TIME_UNITS =
       List.of(ChronoUnit.SECONDS, ChronoUnit.MILLIS, ChronoUnit.MICROS, ChronoUnit.NANOS);
@@ -130,9 +126,10 @@ final class ArrowColumn {
     children.forEach(ArrowColumn::decodeJson);
   }
 
-  void load(Buffers batch) throws IOException {
+  /** Reads its buffers from a batch by their indexes, in ascending order. */
+  void load(IOFunction<Integer, ByteBuffer> batch) throws IOException {
     for (int i = 0; i < buffers.length; i++) {
-      buffers[i] = batch.read(firstBuffer + i);
+      buffers[i] = batch.apply(firstBuffer + i);
     }
     for (ArrowColumn child : children) {
       child.load(batch);

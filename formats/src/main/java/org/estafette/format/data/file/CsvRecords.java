@@ -88,12 +88,8 @@ public final class CsvRecords implements Records {
       lines.add(Notice.note(file + " is read without " + form.layout()));
     }
     if (firstSpaced > 0) {
-      lines.add(
-          Notice.note(
-              file
-                  + " has cells that begin or end with a space, the first in line "
-                  + firstSpaced
-                  + "; these spaces are part of the text"));
+      String spaced = " has cells that begin or end with a space, the first in line " + firstSpaced;
+      lines.add(Notice.note(file + spaced + "; these spaces are part of the text"));
     }
     return lines;
   }

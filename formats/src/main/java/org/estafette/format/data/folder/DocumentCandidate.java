@@ -28,6 +28,18 @@ public record DocumentCandidate(
               file -> CounterRandom.key(KEY, CounterRandom.key(file.name())))
           .thenComparing(DocumentCandidate::name);
 
+  /**
+   * A file whose content is the whole of its stream.
+   *
+   * @param label names it in messages
+   */
+  public static DocumentCandidate of(
+      String label, String name, long size, long changed, StreamReader.Opener stream) {
+    int most = (int) Math.min(size, StreamReader.MAX_BYTES);
+    return new DocumentCandidate(
+        name, size, changed, () -> StreamReader.read(label, most, stream), stream);
+  }
+
   @FunctionalInterface
   public interface Content {
     byte[] read() throws UnreadableDataException;

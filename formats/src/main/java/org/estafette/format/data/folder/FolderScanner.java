@@ -149,15 +149,9 @@ public final class FolderScanner extends SimpleFileVisitor<Path> {
         && !isExcluded(file)
         && !(Files.isSymbolicLink(file) && isInRun(file))) {
       String name = root.relativize(file).toString().replace(File.separatorChar, '/');
-      int size = (int) Math.min(attributes.size(), StreamReader.MAX_BYTES);
+      long changed = attributes.lastModifiedTime().toMillis();
       StreamReader.Opener stream = () -> Files.newInputStream(file);
-      found.add(
-          new DocumentCandidate(
-              name,
-              attributes.size(),
-              attributes.lastModifiedTime().toMillis(),
-              () -> StreamReader.read(file.toString(), size, stream),
-              stream));
+      found.add(DocumentCandidate.of(file.toString(), name, attributes.size(), changed, stream));
     }
     return FileVisitResult.CONTINUE;
   }

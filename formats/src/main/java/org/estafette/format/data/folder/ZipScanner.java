@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Enumeration;
+import java.util.Collections;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -53,9 +53,7 @@ public final class ZipScanner implements AutoCloseable {
   public List<DocumentCandidate> candidates(boolean hidden) {
     List<DocumentCandidate> found = new ArrayList<>();
     List<String> runs = runs();
-    Enumeration<? extends ZipEntry> entries = zip.entries();
-    while (entries.hasMoreElements()) {
-      ZipEntry entry = entries.nextElement();
+    for (ZipEntry entry : Collections.list(zip.entries())) {
       boolean skip =
           (!hidden && FolderScanner.skips(entry.getName()))
               || runs.stream().anyMatch(entry.getName()::startsWith);

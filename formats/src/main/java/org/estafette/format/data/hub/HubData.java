@@ -29,7 +29,6 @@ import org.estafette.format.hub.Hub;
 import org.estafette.format.hub.Snapshot;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,12 +116,9 @@ public final class HubData {
                   Split.in(role.getKey()).orElseThrow(), choice.subset().filesOf(role.getValue()));
             }
           }
+          DataSetName pinned = name.at(snapshot.name().revision());
           found.add(
-              new Listing(
-                  name.at(snapshot.name().revision()),
-                  choice.subset().files(),
-                  byRole,
-                  List.copyOf(data.notices)));
+              new Listing(pinned, choice.subset().files(), byRole, List.copyOf(data.notices)));
         });
     return found.getLast();
   }
@@ -194,13 +190,10 @@ public final class HubData {
     List<String> others = new ArrayList<>(splits);
     others.removeAll(roles.values());
     slices.forEach(slice -> others.remove(slice.split()));
-    notices.add(
-        Notice.of(
-            Label.DATA_SET,
-            name.at(files.commit().substring(0, 7))
-                + ": "
-                + String.join(" and ", choice.isWhole() ? roles.values() : words)
-                + (others.isEmpty() ? "" : ", without " + SplitFiles.listed(others))));
+    String taken = String.join(" and ", choice.isWhole() ? roles.values() : words);
+    String without = others.isEmpty() ? "" : ", without " + SplitFiles.listed(others);
+    DataSetName shown = name.at(files.commit().substring(0, 7));
+    notices.add(Notice.of(Label.DATA_SET, shown + ": " + taken + without));
     if (!subset.unusedKeys().isEmpty()) {
       notices.add(
           Notice.caution("not used of its README's configs: " + listed(subset.unusedKeys())));
@@ -275,11 +268,10 @@ public final class HubData {
     String repository = name.hub().repository();
     String script = repository.substring(repository.indexOf('/') + 1) + ".py";
     return files.names(List.of("")).contains(script)
-        ? new ModelFileException(
-            Texts.format(
-                "it has only the script %s, which is never run (expected files %s); look for a copy"
-                    + " in Parquet, or save its records with Python",
-                script, FORMATS))
+        ? ModelFileException.of(
+            "it has only the script %s, which is never run (expected files %s); look for a copy"
+                + " in Parquet, or save its records with Python",
+            script, FORMATS)
         : files.lacking("files " + FORMATS);
   }
 
@@ -370,10 +362,9 @@ public final class HubData {
    * @param example the words of a name that would do
    */
   private IOException choose(String seen, Collection<String> choices, List<String> example) {
-    return new ModelFileException(
-        Texts.format(
-            "%s (expected one of %s); name it as in %s",
-            seen, listed(choices), new DataSetName(name.hub(), example)));
+    return ModelFileException.of(
+        "%s (expected one of %s); name it as in %s",
+        seen, listed(choices), new DataSetName(name.hub(), example));
   }
 
   private static String listed(Collection<String> names) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.cache.CacheFiles;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.data.file.Phrases;
 import org.estafette.notice.Texts;
@@ -35,16 +36,14 @@ final class SliceFolder {
     for (SplitSlice slice : slices) {
       key.addAll(List.of(subset.filesOf(slice.split()), slice.from(), slice.to(), slice.unit()));
     }
-    return subset
-        .files()
-        .derivedFolder(
-            key,
-            into -> {
-              SliceFolder all = new SliceFolder(subset, Files.createDirectory(into.resolve(role)));
-              for (SplitSlice slice : slices) {
-                all.write(slice);
-              }
-            });
+    CacheFiles.Writer content =
+        into -> {
+          SliceFolder all = new SliceFolder(subset, Files.createDirectory(into.resolve(role)));
+          for (SplitSlice slice : slices) {
+            all.write(slice);
+          }
+        };
+    return subset.files().derivedFolder(key, content);
   }
 
   /** Fetches no file beyond the end of the slice, unless the records must be counted. */
@@ -59,11 +58,9 @@ final class SliceFolder {
     }
     if (before <= start) {
       String size = Phrases.count(slice.needsCount() ? count : before, "record");
-      throw new ModelFileException(
-          Texts.format(
-              "the slice of %s is empty (expected a start before its end%s)",
-              slice.split(),
-              slice.needsCount() || start < end ? ", within the split's " + size : ""));
+      throw ModelFileException.of(
+          "the slice of %s is empty (expected a start before its end%s)",
+          slice.split(), slice.needsCount() || start < end ? ", within the split's " + size : "");
     }
   }
 

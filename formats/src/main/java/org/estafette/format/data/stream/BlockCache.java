@@ -36,7 +36,6 @@ import org.estafette.format.data.token.TokenCache;
 import org.estafette.format.download.Retries;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
@@ -146,35 +145,28 @@ final class BlockCache {
     if (making.size() > REMEMBERED && !making.containsKey(id)) {
       making.values().removeIf(Future::isDone);
     }
-    return making.computeIfAbsent(
-        id,
-        _ ->
-            makers.submit(() -> {
-              Runnable release = reserve(id);
-              try {
-                Path entry = entry(id);
-                CacheFiles.makeOnce(
-                    entry,
-                    this::isComplete,
-                    () -> {},
-                    _ ->
-                        CacheFiles.writeFolder(
-                            entry,
-                            this::isComplete,
-                            part ->
-                                origin.write(id, part.resolve(FILE), () -> awaited.contains(id))));
-                UserCache.get().trim(folder, _ -> {});
-                return true;
-              } catch (IOException | RuntimeException e) {
-                if (awaited.contains(id)) {
-                  throw e;
-                }
-                return false; // The cause may be long gone when the block is needed.
-              } finally {
-                awaited.remove(id);
-                release.run();
-              }
-            }));
+    return making.computeIfAbsent(id, _ -> makers.submit(() -> attempt(id)));
+  }
+
+  private boolean attempt(Id id) throws IOException {
+    Runnable release = reserve(id);
+    try {
+      Path entry = entry(id);
+      CacheFiles.Writer block =
+          part -> origin.write(id, part.resolve(FILE), () -> awaited.contains(id));
+      CacheFiles.Writer maker = _ -> CacheFiles.writeFolder(entry, this::isComplete, block);
+      CacheFiles.makeOnce(entry, this::isComplete, () -> {}, maker);
+      UserCache.get().trim(folder, _ -> {});
+      return true;
+    } catch (IOException | RuntimeException e) {
+      if (awaited.contains(id)) {
+        throw e;
+      }
+      return false; // The cause may be long gone when the block is needed.
+    } finally {
+      awaited.remove(id);
+      release.run();
+    }
   }
 
   private boolean isComplete(Path entry) {
@@ -228,18 +220,14 @@ final class BlockCache {
         e.checkPassing();
         // One failure is nothing to speak of.
         due = cause.isEmpty() || told ? due : Duration.ZERO;
-        cause = ", because " + VisibleText.of(String.valueOf(e.getMessage()));
+        cause = ", because " + VisibleText.messageOf(e);
         retryAt = System.nanoTime() + pause.toNanos();
         pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
       }
       Duration waited = Duration.ofNanos(System.nanoTime() - began);
       if (waited.compareTo(due) >= 0) {
-        notices.accept(
-            Notice.of(
-                Label.WAITING,
-                Texts.format(
-                    "for the next block of the corpus%s (%s s so far)",
-                    cause, waited.toSeconds())));
+        String text = cause + " (" + waited.toSeconds() + " s so far)";
+        notices.accept(Notice.of(Label.WAITING, "for the next block of the corpus" + text));
         due = waited.multipliedBy(4).plus(QUIET);
         told = true;
       }

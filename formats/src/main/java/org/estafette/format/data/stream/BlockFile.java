@@ -30,7 +30,9 @@ final class BlockFile implements AutoCloseable {
 
   private static final int NOTES_END = Integer.BYTES + Long.BYTES;
   private static final int LONGEST_NOTES = 1 << 26;
-  private static final ObjectMapper JSON =
+
+  /** The JSON of streams must have all known fields, and may have others. */
+  static final ObjectMapper JSON =
       JsonMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

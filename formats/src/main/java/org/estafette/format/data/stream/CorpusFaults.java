@@ -1,7 +1,7 @@
 package org.estafette.format.data.stream;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import static org.estafette.format.data.stream.BlockFile.JSON;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,8 +28,6 @@ public final class CorpusFaults {
 
   /** Repeats come with every window, so the watcher hears of them only this often. */
   private static final Duration QUIET = Duration.ofSeconds(5);
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
    * The faults so far.
@@ -157,11 +155,7 @@ public final class CorpusFaults {
 
   /** Adds the faults of the run's earlier starts. This must come before any training. */
   public synchronized void restore(String json) throws IOException {
-    Saved saved =
-        JSON.readerFor(Saved.class)
-            .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-            .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .readValue(json);
+    Saved saved = JSON.readValue(json, Saved.class);
     if (saved == null) {
       throw new IOException("it holds no object");
     }

@@ -1,8 +1,8 @@
 package org.estafette.format.data.stream;
 
+import static org.estafette.format.data.stream.BlockFile.JSON;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,7 +39,6 @@ record CorpusIndex(
   private static final int PREFIX = 48;
 
   private static final int MAX_BYTES = 1 << 25;
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
    * How a node recognises the files of a source.
@@ -106,11 +105,7 @@ record CorpusIndex(
       if (!(JSON.readTree(json) instanceof ObjectNode tree)) {
         throw new IOException("the index of the corpus has not arrived");
       }
-      CorpusIndex index =
-          JSON.readerFor(CorpusIndex.class)
-              .with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-              .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-              .readValue(tree);
+      CorpusIndex index = JSON.treeToValue(tree, CorpusIndex.class);
       if (!index.sources.isEmpty()
           && index.sources.size() == index.copies.size()
           && index.sources.stream()

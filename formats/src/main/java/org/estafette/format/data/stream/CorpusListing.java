@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.ModelFileException;
@@ -170,13 +169,10 @@ record CorpusListing(
 
   /** Changes whenever a file is written. */
   String version() {
-    return KnownDigests.ofLines(
-        Stream.concat(
-                Stream.of(location),
-                Stream.concat(
-                        training.files().stream(),
-                        validation == null ? Stream.empty() : validation.files().stream())
-                    .map(file -> file.name() + " " + file.size() + " " + file.changed()))
-            .toList());
+    List<RangeFile> files = new ArrayList<>(training.files());
+    files.addAll(validation == null ? List.of() : validation.files());
+    List<String> lines = new ArrayList<>(List.of(location));
+    files.forEach(file -> lines.add(file.name() + " " + file.size() + " " + file.changed()));
+    return KnownDigests.ofLines(lines);
   }
 }

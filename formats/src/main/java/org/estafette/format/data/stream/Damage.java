@@ -1,6 +1,5 @@
 package org.estafette.format.data.stream;
 
-import java.util.Locale;
 import org.estafette.notice.Require;
 import org.estafette.notice.Texts;
 
@@ -45,12 +44,9 @@ record Damage(
         case LINES -> Texts.format("%,d broken line%s of %,d bytes", count, plural, bytes);
         case RECORDS -> Texts.format("%,d record%s without text", count, plural);
         case TOKENS ->
-            String.format(
-                Locale.ROOT,
-                count == 1
-                    ? "%,d token beyond the vocabulary"
-                    : "%,d tokens beyond the vocabulary or between such tokens",
-                count);
+            Texts.format(
+                "%,d token%s beyond the vocabulary%s",
+                count, plural, count == 1 ? "" : " or between such tokens");
         case UNREADABLE ->
             bytes == 0
                 ? "an unknown amount of text"

@@ -85,15 +85,10 @@ final class FaultReports {
   }
 
   synchronized void damage(int source, Damage damage) {
+    int kind = damage.kind().ordinal();
+    int unit = damage.unit().ordinal();
     waiting.add(
-        name(
-            damage.kind().ordinal(),
-            damage.unit().ordinal(),
-            source,
-            damage.piece(),
-            damage.at(),
-            damage.count(),
-            damage.bytes()));
+        name(kind, unit, source, damage.piece(), damage.at(), damage.count(), damage.bytes()));
     wake();
   }
 

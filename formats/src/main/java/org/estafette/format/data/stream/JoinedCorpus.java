@@ -6,10 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.CorpusBlocks;
-import org.estafette.algorithm.data.CorpusPiece;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.TokenArray;
-import org.estafette.algorithm.data.TracedData;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.corpus.TextRequest;
@@ -19,7 +17,7 @@ import org.estafette.format.data.file.RangeFile;
  * The blocks of a corpus on a node. They come from the node's copy of the files, or from the Hub,
  * and otherwise as tokens from the coordinator. Thread-safe.
  */
-final class JoinedCorpus implements BlockCache.Origin, TracedData {
+final class JoinedCorpus implements BlockCache.Origin {
   /** A block may be so many times as large as the index says. */
   private static final int SLACK = 64;
 
@@ -44,14 +42,9 @@ final class JoinedCorpus implements BlockCache.Origin, TracedData {
     this.fetched = new FetchedBlocks(coordinator, width);
     List<String> paths = TextRequest.paths(request.text("path", ""));
     for (int i = 0; i < index.copies().size(); i++) {
-      copies.add(
-          new CorpusCopy(
-              request,
-              tokenizer,
-              index.sources().get(i).name(),
-              i < paths.size() ? paths.get(i) : "",
-              index.copies().get(i),
-              isServed()));
+      String name = index.sources().get(i).name();
+      String path = i < paths.size() ? paths.get(i) : "";
+      copies.add(new CorpusCopy(request, tokenizer, name, path, index.copies().get(i), isServed()));
     }
   }
 
@@ -86,15 +79,5 @@ final class JoinedCorpus implements BlockCache.Origin, TracedData {
               UserCache.get().bound().orElse(Long.MAX_VALUE));
       fetched.fetch(id, file, most, urgent);
     }
-  }
-
-  @Override
-  public List<CorpusPiece> pieces() {
-    return List.of();
-  }
-
-  @Override
-  public String contentDigest() {
-    return index.digest();
   }
 }

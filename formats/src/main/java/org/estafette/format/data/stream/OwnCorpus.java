@@ -21,12 +21,10 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.CorpusBlocks;
-import org.estafette.algorithm.data.CorpusPiece;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenType;
-import org.estafette.algorithm.data.TracedData;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.Reading;
 import org.estafette.format.chat.VisibleText;
@@ -48,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The blocks of a corpus whose files this machine can read, and the index that follows from them.
  */
-final class OwnCorpus implements BlockCache.Origin, TracedData {
+final class OwnCorpus implements BlockCache.Origin {
   /** Begins the key of every block. Change it when the same files give other blocks. */
   private static final String FORM = "blocks 2";
 
@@ -69,7 +67,6 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
   private final List<SourceBlocks> sources = new ArrayList<>();
   private final List<String> keys = new ArrayList<>();
   private final List<CorpusFaults.Found> damage = new ArrayList<>();
-  private String digest = "";
 
   /** Empty until the first blocks have been read. */
   private volatile List<CorpusBlocks.Source> described = List.of();
@@ -196,19 +193,11 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
       int[] some = new int[(int) Math.min(first.training(), 1 << 16)];
       first.read(first.training(), heldOut.length, heldOut, 0);
       first.read(0, some.length, some, 0);
-      content.add(
-          listings.get(i).digest()
-              + " "
-              + first.training()
-              + " "
-              + Arrays.hashCode(some)
-              + " "
-              + Arrays.hashCode(heldOut));
+      String beginning = first.training() + " " + Arrays.hashCode(some);
+      content.add(listings.get(i).digest() + " " + beginning + " " + Arrays.hashCode(heldOut));
       BlockPlan plan = sources.get(i).plan();
       identities.add(
-          brief(listings.get(i).digest() + " " + plan.blocks())
-              + "."
-              + brief(first.training() + " " + Arrays.hashCode(some)));
+          brief(listings.get(i).digest() + " " + plan.blocks()) + "." + brief(beginning));
       boolean known = plan.blocks() == 1 || plan.tokens(0).isPresent();
       boolean counts = toCount.test(i);
       long[] estimated = estimated(i, first);
@@ -219,18 +208,13 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
       }
       estimates.add(estimated);
       explainEmpty(cache, i, tokens, 1 + first.notes().absorbed());
-      all.add(
-          new CorpusBlocks.Source(
-              name(i),
-              tokens,
-              counts || known,
-              heldOut.length,
-              TokenSelection.textBytes(
-                  TokenArray.of(MemorySegment.ofArray(heldOut), TokenType.unsigned(Integer.BYTES)),
-                  tokenizer)));
+      TokenArray held =
+          TokenArray.of(MemorySegment.ofArray(heldOut), TokenType.unsigned(Integer.BYTES));
+      long heldBytes = TokenSelection.textBytes(held, tokenizer);
+      all.add(new CorpusBlocks.Source(name(i), tokens, counts || known, heldOut.length, heldBytes));
     }
     described = all;
-    digest = KnownDigests.ofLines(content);
+    String digest = KnownDigests.ofLines(content);
     List<CorpusIndex.Copy> copies =
         listings.stream()
             .map(listing ->
@@ -352,27 +336,14 @@ final class OwnCorpus implements BlockCache.Origin, TracedData {
           }
           outage.checkPassing();
           if (Integer.bitCount(failures) == 1) {
-            TextRequest.notices(request)
-                .accept(
-                    Notice.of(
-                        Label.WAITING,
-                        "for the corpus, because "
-                            + VisibleText.of(String.valueOf(outage.getMessage()))));
+            Notice waiting =
+                Notice.of(
+                    Label.WAITING, "for the corpus, because " + VisibleText.messageOf(outage));
+            TextRequest.notices(request).accept(waiting);
           }
           return Duration.ofSeconds(Math.min(failures, 15));
         });
     return retries.get(
         () -> blocks.write(block, OutputStream.nullOutputStream(), ReadProgress.NONE));
-  }
-
-  /** None, since hashing them would take a pass over the corpus. */
-  @Override
-  public List<CorpusPiece> pieces() {
-    return List.of();
-  }
-
-  @Override
-  public String contentDigest() {
-    return digest;
   }
 }

@@ -80,9 +80,7 @@ final class PackedFiles {
       long due = unpacker.start(unpacker.next());
       boolean far = goal - due > REPORTED / 4;
       while (unpacker.next() < piece.number()) {
-        if (Thread.currentThread().isInterrupted()) {
-          throw Retries.interrupted();
-        }
+        Retries.checkInterrupt();
         long done = unpacker.start(unpacker.next());
         if (far && done >= due) {
           report(files.get(piece.file()), done, goal);

@@ -3,6 +3,8 @@ package org.estafette.format.data.stream;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.data.stream.Damage.Kind;
+import org.estafette.format.data.stream.Damage.Unit;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the {@link Damage} of a piece while it is read. */
@@ -25,14 +27,7 @@ final class PieceDamage {
   /**
    * @param share about how much of the piece is lost
    */
-  void add(
-      Damage.Kind kind,
-      Damage.Unit unit,
-      long at,
-      long count,
-      long bytes,
-      double share,
-      String reason) {
+  void add(Kind kind, Unit unit, long at, long count, long bytes, double share, String reason) {
     String brief =
         reason.length() > LONGEST_REASON ? reason.substring(0, LONGEST_REASON) + "..." : reason;
     all.add(new Damage(piece, file, name, kind, unit, at, count, bytes, brief));
@@ -40,8 +35,8 @@ final class PieceDamage {
   }
 
   /** Records a failure that ends the reading of the piece. */
-  void add(Damage.Unit unit, long at, long bytes, double share, UnreadableDataException failure) {
-    add(Damage.Kind.UNREADABLE, unit, at, 1, bytes, share, reason(failure));
+  void add(Unit unit, long at, long bytes, double share, UnreadableDataException failure) {
+    add(Kind.UNREADABLE, unit, at, 1, bytes, share, reason(failure));
     refuseWith(failure);
   }
 

@@ -43,7 +43,9 @@ interface Pieces {
   int count(int file);
 
   /** The tokens of a piece, if they are known without reading it. */
-  OptionalLong tokens(int file, int piece);
+  default OptionalLong tokens(int file, int piece) {
+    return OptionalLong.empty();
+  }
 
   /**
    * Passes on the tokens of a piece, without those that damage has cost.

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.estafette.algorithm.data.CorpusBlocks;
+import org.estafette.algorithm.data.CorpusPiece;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.StreamPosition;
@@ -46,6 +47,9 @@ public final class StreamedCorpus implements CorpusBlocks {
     /** Reads one from an offset on. The stream may fail or end early. */
     InputStream open(String name, long from) throws IOException;
   }
+
+  /** The trace lists no pieces, since hashing them would take a pass over the corpus. */
+  private record Trace(List<CorpusPiece> pieces, String contentDigest) implements TracedData {}
 
   private final CorpusIndex index;
   private final BlockCache cache;
@@ -102,7 +106,7 @@ public final class StreamedCorpus implements CorpusBlocks {
     boolean all = request.get(TextRequest.STREAM).equals("counted");
     StreamPosition position = StreamPosition.parse(request.get(TextRequest.POSITION));
     CorpusIndex index = own.index(cache, source -> all || position.needsCount(source));
-    return text(new StreamedCorpus(index, cache, request, own, null), own, request, tokenizer);
+    return text(new StreamedCorpus(index, cache, request, own, null), request, tokenizer);
   }
 
   /**
@@ -121,8 +125,7 @@ public final class StreamedCorpus implements CorpusBlocks {
             + " (files.serve-data); bring a copy, or data of this node's own, with --data PATH");
     BlockCache cache = cache(joined, request, tokenizer);
     FaultReports reports = new FaultReports(coordinator);
-    return text(
-        new StreamedCorpus(index, cache, request, null, reports), joined, request, tokenizer);
+    return text(new StreamedCorpus(index, cache, request, null, reports), request, tokenizer);
   }
 
   private static CorpusIndex index(Coordinator coordinator) throws IOException {
@@ -162,11 +165,9 @@ public final class StreamedCorpus implements CorpusBlocks {
       }
       for (CorpusListing listing : own.listings()) {
         Pieces pieces = listing.training();
-        if (pieces.holdChats()) {
+        // Records may have tokens in place of text.
+        if (pieces.holdChats() || (pieces.count(0) > 1 && !pieces.areReadable())) {
           return false;
-        }
-        if (pieces.count(0) > 1 && !pieces.areReadable()) {
-          return false; // Records may have tokens in place of text.
         }
       }
       return true;
@@ -195,7 +196,7 @@ public final class StreamedCorpus implements CorpusBlocks {
   }
 
   private static StreamedText text(
-      StreamedCorpus corpus, TracedData trace, DatasetRequest request, Tokenizer tokenizer) {
+      StreamedCorpus corpus, DatasetRequest request, Tokenizer tokenizer) {
     CorpusIndex index = corpus.index;
     List<Double> weights = request.get(TextRequest.WEIGHTS);
     Require.argument(
@@ -206,7 +207,7 @@ public final class StreamedCorpus implements CorpusBlocks {
     return new StreamedText(
         corpus,
         tokenizer,
-        trace,
+        new Trace(List.of(), index.digest()),
         weights,
         request.sequenceLength(),
         request.seed(),

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,6 +42,8 @@ import org.estafette.format.data.file.StreamReader;
 import org.estafette.format.data.file.TextDecoder;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.folder.DocumentCandidate;
+import org.estafette.format.data.stream.Damage.Kind;
+import org.estafette.format.data.stream.Damage.Unit;
 import org.estafette.format.data.text.CorpusTokenizer;
 import org.estafette.format.data.text.DocumentEncoder;
 import org.estafette.format.data.text.DocumentSplitter;
@@ -228,11 +229,6 @@ final class TextPieces implements Pieces {
   }
 
   @Override
-  public OptionalLong tokens(int file, int piece) {
-    return OptionalLong.empty();
-  }
-
-  @Override
   public boolean holdChats() throws IOException {
     RangeFile largest = Collections.max(files, Comparator.comparingLong(RangeFile::size));
     int file = files.indexOf(largest);
@@ -290,25 +286,11 @@ final class TextPieces implements Pieces {
           });
       if (stream.skippedBinary()) {
         // A loss could make the first block take in others, which one of plain pieces must not.
-        damage.add(
-            Damage.Kind.UNREADABLE,
-            Damage.Unit.PIECE,
-            from,
-            1,
-            bytes,
-            plain ? 0 : 1,
-            "it is not text");
+        damage.add(Kind.UNREADABLE, Unit.PIECE, from, 1, bytes, plain ? 0 : 1, "it is not text");
       }
       if (stream.recordsWithoutText() > 0) {
         String reason = "there is no text in \"" + request.get(TextRequest.FIELD) + "\"";
-        damage.add(
-            Damage.Kind.RECORDS,
-            Damage.Unit.PIECE,
-            from,
-            stream.recordsWithoutText(),
-            0,
-            0,
-            reason);
+        damage.add(Kind.RECORDS, Unit.PIECE, from, stream.recordsWithoutText(), 0, 0, reason);
       }
       tell(stream, file);
     } catch (Enough e) {
@@ -316,7 +298,7 @@ final class TextPieces implements Pieces {
     } catch (UnreadableDataException e) {
       checkDamage(e);
       // How far the reader has come is not known.
-      damage.add(Damage.Unit.PIECE, from, bytes, parts[0] == 0 ? 1 : 0.5, e);
+      damage.add(Unit.PIECE, from, bytes, parts[0] == 0 ? 1 : 0.5, e);
     }
   }
 
@@ -332,7 +314,7 @@ final class TextPieces implements Pieces {
     if (lines.fault() instanceof Lines.Fault(String reason, long at, long lost)) {
       double share = (double) lost / (start(file, piece + 1) - start(file, piece));
       damage.add(
-          Damage.Kind.UNREADABLE,
+          Kind.UNREADABLE,
           lines.unit(),
           at,
           1,
@@ -443,12 +425,7 @@ final class TextPieces implements Pieces {
             + (lines == null || piece == 0 ? "" : Texts.format(", counted from byte %,d", from));
     return CorpusStream.ofPiece(
         label,
-        new DocumentCandidate(
-            file.name(),
-            size,
-            file.changed(),
-            () -> StreamReader.read(label, (int) size, content),
-            content),
+        DocumentCandidate.of(label, file.name(), size, file.changed(), content),
         file.format(),
         TextRequest.folderOptions(request, false),
         parquet.piece(file, piece, count));

@@ -16,6 +16,8 @@ import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.format.data.file.DataFile;
 import org.estafette.format.data.file.RangeFile;
 import org.estafette.format.data.file.UnreadableDataException;
+import org.estafette.format.data.stream.Damage.Kind;
+import org.estafette.format.data.stream.Damage.Unit;
 import org.estafette.format.data.token.TokenFile;
 import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
@@ -89,7 +91,7 @@ final class TokenPieces implements Pieces {
       long size = files.get(file).size();
       long from = size * piece / count(file);
       long bytes = size * (piece + 1) / count(file) - from;
-      damage.add(Damage.Unit.PIECE, from, bytes, 1, Objects.requireNonNull(refused.get(file)));
+      damage.add(Unit.PIECE, from, bytes, 1, Objects.requireNonNull(refused.get(file)));
       return;
     }
     var _ = files.get(file).read(0, 1); // A mapping would not say that its file is gone.
@@ -124,14 +126,7 @@ final class TokenPieces implements Pieces {
     String found = "it has the token " + file.get(start + from) + " at index " + (start + from);
     String reason = found + ", expected 0 to " + (vocabulary - 1);
     long bytes = (long) lost * file.type().width();
-    damage.add(
-        Damage.Kind.TOKENS,
-        Damage.Unit.BYTE,
-        at,
-        lost,
-        bytes,
-        (double) lost / tokens.length,
-        reason);
+    damage.add(Kind.TOKENS, Unit.BYTE, at, lost, bytes, (double) lost / tokens.length, reason);
     damage.refuseWith(
         new UnreadableDataException(
             file.path().toString(),

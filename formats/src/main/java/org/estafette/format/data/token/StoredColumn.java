@@ -3,12 +3,12 @@ package org.estafette.format.data.token;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.apache.commons.io.function.IOConsumer;
 import org.estafette.algorithm.data.TokenArray;
 import org.estafette.algorithm.data.TokenType;
 
@@ -22,20 +22,16 @@ record StoredColumn(TokenArray tokens, List<Long> counts) {
   private static final String TOKENS = "training.bin";
   private static final String COUNTS = "blocks.bin";
 
-  @FunctionalInterface
-  interface Source {
-    void writeTo(TokenWriter tokens) throws IOException;
-  }
-
   /** Fills an empty folder. The counts are preceded by the width of a token. */
-  static void write(Path folder, int vocabulary, List<Source> files) throws IOException {
+  static void write(Path folder, int vocabulary, List<IOConsumer<TokenWriter>> files)
+      throws IOException {
     int width = TokenArray.width(vocabulary);
     try (TokenWriter tokens = new TokenWriter(folder.resolve(TOKENS), width);
         TokenWriter counts = new TokenWriter(folder.resolve(COUNTS), Long.BYTES)) {
       counts.write(width);
-      for (Source file : files) {
+      for (IOConsumer<TokenWriter> file : files) {
         long before = tokens.count();
-        file.writeTo(tokens);
+        file.accept(tokens);
         counts.write(tokens.count() - before);
       }
       tokens.finish();
@@ -56,10 +52,8 @@ record StoredColumn(TokenArray tokens, List<Long> counts) {
   static StoredColumn read(Path folder, Arena arena) throws IOException {
     List<Long> counts = new ArrayList<>(numbers(folder));
     TokenType type = TokenType.unsigned(counts.removeFirst().intValue());
-    try (FileChannel file = FileChannel.open(folder.resolve(TOKENS))) {
-      MemorySegment memory = file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), arena);
-      return new StoredColumn(TokenArray.of(memory, type), counts);
-    }
+    return new StoredColumn(
+        TokenArray.of(TokenFolder.map(folder.resolve(TOKENS), arena), type), counts);
   }
 
   private static List<Long> numbers(Path folder) throws IOException {

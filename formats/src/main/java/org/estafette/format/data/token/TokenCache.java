@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.commons.io.function.IOBiFunction;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.cache.Cache;
@@ -63,18 +64,13 @@ public final class TokenCache {
     return get(name, about, maker, TokenFolder::isComplete, TokenFolder::read);
   }
 
-  @FunctionalInterface
-  public interface Reader<T> {
-    T read(Path folder, Arena arena) throws IOException;
-  }
-
   /** Returns an entry of any form, which {@code maker} writes if the cache lacks it. */
   public <T> T get(
       String name,
       String about,
       CacheFiles.Writer maker,
       CacheFiles.Check complete,
-      Reader<T> reader)
+      IOBiFunction<Path, Arena, T> reader)
       throws IOException {
     Path ready = folder.resolve(name);
     try {
@@ -98,7 +94,7 @@ public final class TokenCache {
             CacheFiles.writeFolder(ready, complete, maker);
             trim();
           });
-      return reader.read(ready, Cache.arenaUntil(release));
+      return reader.apply(ready, Cache.arenaUntil(release));
     } catch (IOException | RuntimeException e) {
       release.run();
       throw e;

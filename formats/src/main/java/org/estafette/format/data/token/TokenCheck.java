@@ -64,11 +64,7 @@ final class TokenCheck {
       notices.accept(Notice.of(Label.CHECKING, Texts.format("%,d tokens", count)));
     }
     Optional<UnreadableDataException> failure =
-        jobs.parallelStream()
-            .map(job -> check(job, used.tokenizer()))
-            .filter(Optional::isPresent)
-            .findFirst()
-            .flatMap(first -> first);
+        jobs.parallelStream().flatMap(job -> check(job, used.tokenizer()).stream()).findFirst();
     if (failure.isPresent()) {
       throw failure.get();
     }

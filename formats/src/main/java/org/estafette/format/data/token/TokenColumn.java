@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.commons.io.function.IOConsumer;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TokenCorpus;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
@@ -232,7 +233,7 @@ final class TokenColumn {
   private void write(Path folder, List<CorpusStream> packed, ReadProgress progress)
       throws IOException {
     Copier copier = new Copier(progress);
-    List<StoredColumn.Source> files = new ArrayList<>();
+    List<IOConsumer<TokenWriter>> files = new ArrayList<>();
     for (Source source : sources) {
       files.add(into -> copier.copy(source, packed.contains(source.corpus()), into));
     }

@@ -170,7 +170,7 @@ public final class TokenFolder implements TokenSink, AutoCloseable {
     return map(file, Arena.ofAuto());
   }
 
-  private static MemorySegment map(Path file, Arena arena) throws IOException {
+  static MemorySegment map(Path file, Arena arena) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
     }

@@ -140,13 +140,9 @@ public record TokenSelection(
     long from = 0;
     for (Origin origin : origins) {
       long to = from + origin.tokens();
-      pieces.add(
-          new CorpusPiece(
-              origin.file(),
-              origin.offset(),
-              origin.bytes(),
-              training.between(from, to).length(),
-              validation.between(from, to).length()));
+      long trained = training.between(from, to).length();
+      long heldOut = validation.between(from, to).length();
+      pieces.add(new CorpusPiece(origin.file(), origin.offset(), origin.bytes(), trained, heldOut));
       from = to;
     }
     return pieces;
