@@ -9,8 +9,6 @@ import org.estafette.kernel.ComputeThreads;
 import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
-import org.estafette.kernel.ParallelDecoderKernels;
-import org.estafette.kernel.ParallelRowKernels;
 import org.estafette.kernel.Piece;
 import org.estafette.kernel.RowKernels;
 
@@ -21,16 +19,15 @@ final class CpuDecoderOps implements DecoderOps {
 
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
-  private final ParallelRowKernels rows;
+  /** Every piece of {@link #lookupBackward} reads all tokens, so there must not be too many. */
+  private static final int MAX_TABLE_PIECES = 32;
+
+  private final RowKernels rows;
   private final DecoderKernels kernels;
 
-  /** The kernels for the rows of a piece, which is not divided further. */
-  private final DecoderKernels serial;
-
   CpuDecoderOps(RowKernels rows, DecoderKernels kernels) {
-    this.rows = new ParallelRowKernels(rows);
-    this.serial = kernels;
-    this.kernels = new ParallelDecoderKernels(kernels);
+    this.rows = rows;
+    this.kernels = kernels;
   }
 
   @Override
@@ -57,9 +54,31 @@ final class CpuDecoderOps implements DecoderOps {
   @Override
   public void lookupBackward(
       DeviceVector dTable, DeviceVector tokens, DeviceVector dOut, int rows, int width) {
-    long from = need("dOut", dOut, (long) rows * width);
-    long which = need("tokens", tokens, rows);
-    this.rows.addToRows(dTable.address(), which, from, rows, width);
+    int pieces = Math.clamp((long) rows * width / KernelCall.GRAIN, 1, MAX_TABLE_PIECES);
+    KernelCall.over(pieces, width, 1)
+        .with(dTable.address())
+        .with(need("tokens", tokens, rows))
+        .with(need("dOut", dOut, (long) rows * width))
+        .with(rows)
+        .with(pieces)
+        .run(this.rows, CpuDecoderOps::addToOwnRows);
+  }
+
+  /** A token may occur several times, so each piece adds to its own rows of the table, in order. */
+  private static void addToOwnRows(RowKernels kernels, Piece p) {
+    long table = p.address();
+    long indices = p.address();
+    long x = p.address();
+    int rows = p.integer();
+    int pieces = p.integer();
+    long bytes = 4L * p.width();
+    for (int r = 0; r < rows; r++) {
+      int index = ALL.get(ValueLayout.JAVA_INT_UNALIGNED, indices + 4L * r);
+      if (index % pieces == p.from()) {
+        long row = table + index * bytes;
+        kernels.add(row, row, x + r * bytes, p.width());
+      }
+    }
   }
 
   @Override
@@ -71,15 +90,23 @@ final class CpuDecoderOps implements DecoderOps {
       int rows,
       int width,
       float epsilon) {
-    long n = (long) rows * width;
-    kernels.rmsNorm(
-        need("out", out, n),
-        need("rstd", rstd, rows),
-        need("in", in, n),
-        need("gamma", gamma, width),
-        rows,
-        width,
-        epsilon);
+    KernelCall.overRows(rows, width)
+        .split(need("out", out, (long) rows * width))
+        .split(need("rstd", rstd, rows), 1)
+        .split(need("in", in, (long) rows * width))
+        .with(need("gamma", gamma, width))
+        .withFloat(epsilon)
+        .run(
+            kernels,
+            (k, p) ->
+                k.rmsNorm(
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.size(),
+                    p.width(),
+                    p.floatValue()));
   }
 
   @Override
@@ -94,16 +121,27 @@ final class CpuDecoderOps implements DecoderOps {
       int width,
       float epsilon) {
     long n = (long) rows * width;
-    kernels.residualRmsNorm(
-        need("out", out, n),
-        need("sum", sum, n),
-        need("rstd", rstd, rows),
-        need("in", in, n),
-        need("branch", branch, n),
-        need("gamma", gamma, width),
-        rows,
-        width,
-        epsilon);
+    KernelCall.overRows(rows, width)
+        .split(need("out", out, n))
+        .split(need("sum", sum, n))
+        .split(need("rstd", rstd, rows), 1)
+        .split(need("in", in, n))
+        .split(need("branch", branch, n))
+        .with(need("gamma", gamma, width))
+        .withFloat(epsilon)
+        .run(
+            kernels,
+            (k, p) ->
+                k.residualRmsNorm(
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.size(),
+                    p.width(),
+                    p.floatValue()));
   }
 
   @Override
@@ -118,16 +156,27 @@ final class CpuDecoderOps implements DecoderOps {
       int width,
       boolean accumulate) {
     long n = (long) rows * width;
-    kernels.rmsNormBackward(
-        need("dIn", dIn, n),
-        need("dGamma", dGamma, width),
-        need("dOut", dOut, n),
-        need("in", in, n),
-        need("rstd", rstd, rows),
-        need("gamma", gamma, width),
-        rows,
-        width,
-        accumulate);
+    KernelCall.overSummedRows(rows, width)
+        .split(need("dIn", dIn, n))
+        .summed(need("dGamma", dGamma, width), width)
+        .split(need("dOut", dOut, n))
+        .split(need("in", in, n))
+        .split(need("rstd", rstd, rows), 1)
+        .with(need("gamma", gamma, width))
+        .with(accumulate)
+        .run(
+            kernels,
+            (k, p) ->
+                k.rmsNormBackward(
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.size(),
+                    p.width(),
+                    p.flag()));
   }
 
   @Override
@@ -149,7 +198,7 @@ final class CpuDecoderOps implements DecoderOps {
         .with(rowWidth)
         .with(heads)
         .withFloat(epsilon)
-        .run(serial, CpuDecoderOps::headNorm);
+        .run(kernels, CpuDecoderOps::headNorm);
   }
 
   private static void headNorm(DecoderKernels kernels, Piece p) {
@@ -187,7 +236,7 @@ final class CpuDecoderOps implements DecoderOps {
         .summed(need("dGamma", dGamma, headWidth), headWidth)
         .with(rowWidth)
         .with(heads)
-        .run(serial, CpuDecoderOps::headNormBackward);
+        .run(kernels, CpuDecoderOps::headNormBackward);
   }
 
   private static void headNormBackward(DecoderKernels kernels, Piece p) {
@@ -224,7 +273,7 @@ final class CpuDecoderOps implements DecoderOps {
         .with(heads)
         .with(headWidth)
         .with(back)
-        .run(serial, CpuDecoderOps::rotate);
+        .run(kernels, CpuDecoderOps::rotate);
   }
 
   private static void rotate(DecoderKernels kernels, Piece p) {
@@ -243,20 +292,30 @@ final class CpuDecoderOps implements DecoderOps {
 
   @Override
   public void swiGlu(DeviceVector out, DeviceVector x, int rows, int width) {
-    long n = (long) rows * width;
-    kernels.swiGlu(need("out", out, n), need("x", x, 2 * n), rows, width);
+    overGates(rows, width)
+        .split(need("out", out, (long) rows * width))
+        .split(need("x", x, 2L * rows * width), 2L * width)
+        .run(kernels, (k, p) -> k.swiGlu(p.address(), p.address(), p.size(), p.width()));
   }
 
   @Override
   public void geGlu(DeviceVector out, DeviceVector x, int rows, int width) {
-    long n = (long) rows * width;
-    kernels.geGlu(need("out", out, n), need("x", x, 2 * n), rows, width);
+    overGates(rows, width)
+        .split(need("out", out, (long) rows * width))
+        .split(need("x", x, 2L * rows * width), 2L * width)
+        .run(kernels, (k, p) -> k.geGlu(p.address(), p.address(), p.size(), p.width()));
   }
 
   @Override
   public void swiGluBackward(DeviceVector x, DeviceVector dOut, int rows, int width) {
-    long n = (long) rows * width;
-    kernels.swiGluBackward(need("x", x, 2 * n), need("dOut", dOut, n), rows, width);
+    overGates(rows, width)
+        .split(need("x", x, 2L * rows * width), 2L * width)
+        .split(need("dOut", dOut, (long) rows * width))
+        .run(kernels, (k, p) -> k.swiGluBackward(p.address(), p.address(), p.size(), p.width()));
+  }
+
+  private static KernelCall overGates(int rows, int width) {
+    return KernelCall.over(rows, width, KernelCall.grain(2L * width));
   }
 
   @Override
@@ -388,7 +447,7 @@ final class CpuDecoderOps implements DecoderOps {
         for (int h = 0; h < heads; h++) {
           long key = keys + keyHead + 4L * (h / s.group()) * d;
           long to = scores + 4L * h * seen + 4L * j;
-          serial.scoreKeys(to, queries + 4L * h * d, key, s.keyWidth(), own + 4L * j, count, d);
+          kernels.scoreKeys(to, queries + 4L * h * d, key, s.keyWidth(), own + 4L * j, count, d);
         }
       }
       rows.causalSoftmax(scores, seen, heads, seen, seen, (float) (1 / Math.sqrt(d)));
@@ -399,7 +458,7 @@ final class CpuDecoderOps implements DecoderOps {
         for (int h = 0; h < heads; h++) {
           long value = values + keyHead + 4L * (h / s.group()) * d;
           long weights = scores + 4L * h * seen + 4L * j;
-          serial.addValues(
+          kernels.addValues(
               result + 4L * h * d, weights, value, s.keyWidth(), own + 4L * j, count, d);
         }
       }

@@ -17,7 +17,7 @@ import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.ParallelCopy;
 import org.estafette.kernel.ParallelOuterKernels;
-import org.estafette.kernel.ParallelRowKernels;
+import org.estafette.kernel.Piece;
 import org.estafette.kernel.RowKernels;
 import org.estafette.kernel.TileGemm;
 import org.estafette.kernel.TiledProduct;
@@ -47,7 +47,7 @@ public final class CpuDevice implements Device {
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
   private final TileGemm layers;
-  private final RowKernels rows;
+  private final RowKernels kernels;
   private final CpuAttention attention;
   private final Gemm gemm;
   private final boolean scalar;
@@ -65,7 +65,7 @@ public final class CpuDevice implements Device {
    */
   CpuDevice(Gemm gemm, TileGemm layers, RowKernels rows) {
     this.layers = layers;
-    this.rows = new ParallelRowKernels(rows);
+    this.kernels = rows;
     this.gemm = gemm;
     this.scalar = rows.equals(RowKernels.scalar());
     this.attention =
@@ -82,7 +82,7 @@ public final class CpuDevice implements Device {
 
   @Override
   public String description() {
-    return "CPU; matrix products: " + layers.description() + "; row kernels: " + rows.name();
+    return "CPU; matrix products: " + layers.description() + "; row kernels: " + kernels.name();
   }
 
   @Override
@@ -173,7 +173,15 @@ public final class CpuDevice implements Device {
   @Override
   public void add(DeviceVector out, DeviceVector a, DeviceVector b) {
     long n = out.length();
-    rows.add(out.address(), need("a", a, n), need("b", b, n), n);
+    add(out.address(), need("a", a, n), need("b", b, n), n);
+  }
+
+  private void add(long out, long a, long b, long count) {
+    KernelCall.overElements(count)
+        .split(out)
+        .split(a)
+        .split(b)
+        .run(kernels, (k, p) -> k.add(p.address(), p.address(), p.address(), p.size()));
   }
 
   @Override
@@ -302,48 +310,74 @@ public final class CpuDevice implements Device {
 
   @Override
   public void addBias(DeviceVector x, DeviceVector bias, int rows, int width) {
-    this.rows.addBias(need("x", x, (long) rows * width), need("bias", bias, width), rows, width);
+    KernelCall.overRows(rows, width)
+        .split(need("x", x, (long) rows * width))
+        .with(need("bias", bias, width))
+        .run(kernels, (k, p) -> k.addBias(p.address(), p.address(), p.size(), p.width()));
   }
 
   @Override
   public void biasGradient(DeviceVector dBias, DeviceVector dOut, int rows, int width) {
-    this.rows.biasGradient(
-        need("dBias", dBias, width), need("dOut", dOut, (long) rows * width), rows, width);
+    KernelCall.overSummedRows(rows, width)
+        .summed(need("dBias", dBias, width), width)
+        .split(need("dOut", dOut, (long) rows * width))
+        .run(kernels, (k, p) -> k.biasGradient(p.address(), p.address(), p.size(), p.width()));
   }
 
   @Override
   public void biasGelu(DeviceVector out, DeviceVector x, DeviceVector bias, int rows, int width) {
-    long n = (long) rows * width;
-    this.rows.biasGelu(
-        need("out", out, n), need("x", x, n), need("bias", bias, width), rows, width);
+    KernelCall.overRows(rows, width)
+        .split(need("out", out, (long) rows * width))
+        .split(need("x", x, (long) rows * width))
+        .with(need("bias", bias, width))
+        .run(
+            kernels,
+            (k, p) -> k.biasGelu(p.address(), p.address(), p.address(), p.size(), p.width()));
   }
 
   @Override
   public void biasGeluBackward(
       DeviceVector d, DeviceVector dBias, DeviceVector slope, int rows, int width) {
-    long n = (long) rows * width;
-    this.rows.biasGeluBackward(
-        need("d", d, n), need("dBias", dBias, width), need("slope", slope, n), rows, width);
+    KernelCall.overSummedRows(rows, width)
+        .split(need("d", d, (long) rows * width))
+        .summed(need("dBias", dBias, width), width)
+        .split(need("slope", slope, (long) rows * width))
+        .run(
+            kernels,
+            (k, p) ->
+                k.biasGeluBackward(p.address(), p.address(), p.address(), p.size(), p.width()));
   }
 
   @Override
   public void biasRelu(DeviceVector x, DeviceVector bias, int rows, int width) {
-    this.rows.biasRelu(need("x", x, (long) rows * width), need("bias", bias, width), rows, width);
+    KernelCall.overRows(rows, width)
+        .split(need("x", x, (long) rows * width))
+        .with(need("bias", bias, width))
+        .run(kernels, (k, p) -> k.biasRelu(p.address(), p.address(), p.size(), p.width()));
   }
 
   @Override
   public void reluBackward(DeviceVector d, DeviceVector out, long count) {
-    rows.reluBackward(need("d", d, count), need("out", out, count), count);
+    KernelCall.overElements(count)
+        .split(need("d", d, count))
+        .split(need("out", out, count))
+        .run(kernels, (k, p) -> k.reluBackward(p.address(), p.address(), p.size()));
   }
 
   @Override
   public void biasTanh(DeviceVector x, DeviceVector bias, int rows, int width) {
-    this.rows.biasTanh(need("x", x, (long) rows * width), need("bias", bias, width), rows, width);
+    KernelCall.overRows(rows, width)
+        .split(need("x", x, (long) rows * width))
+        .with(need("bias", bias, width))
+        .run(kernels, (k, p) -> k.biasTanh(p.address(), p.address(), p.size(), p.width()));
   }
 
   @Override
   public void tanhBackward(DeviceVector d, DeviceVector out, long count) {
-    rows.tanhBackward(need("d", d, count), need("out", out, count), count);
+    KernelCall.overElements(count)
+        .split(need("d", d, count))
+        .split(need("out", out, count))
+        .run(kernels, (k, p) -> k.tanhBackward(p.address(), p.address(), p.size()));
   }
 
   @Override
@@ -357,15 +391,25 @@ public final class CpuDevice implements Device {
       int rows,
       int width) {
     long n = (long) rows * width;
-    this.rows.layerNorm(
-        need("out", out, n),
-        need("mean", mean, rows),
-        need("rstd", rstd, rows),
-        need("in", in, n),
-        need("gamma", gamma, width),
-        need("beta", beta, width),
-        rows,
-        width);
+    KernelCall.overRows(rows, width)
+        .split(need("out", out, n))
+        .split(need("mean", mean, rows), 1)
+        .split(need("rstd", rstd, rows), 1)
+        .split(need("in", in, n))
+        .with(need("gamma", gamma, width))
+        .with(need("beta", beta, width))
+        .run(
+            kernels,
+            (k, p) ->
+                k.layerNorm(
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.size(),
+                    p.width()));
   }
 
   @Override
@@ -382,18 +426,31 @@ public final class CpuDevice implements Device {
       int rows,
       int width) {
     long n = (long) rows * width;
-    this.rows.residualLayerNorm(
-        need("out", out, n),
-        need("sum", sum, n),
-        need("mean", mean, rows),
-        need("rstd", rstd, rows),
-        need("in", in, n),
-        need("branch", branch, n),
-        need("bias", bias, width),
-        need("gamma", gamma, width),
-        need("beta", beta, width),
-        rows,
-        width);
+    KernelCall.overRows(rows, width)
+        .split(need("out", out, n))
+        .split(need("sum", sum, n))
+        .split(need("mean", mean, rows), 1)
+        .split(need("rstd", rstd, rows), 1)
+        .split(need("in", in, n))
+        .split(need("branch", branch, n))
+        .with(need("bias", bias, width))
+        .with(need("gamma", gamma, width))
+        .with(need("beta", beta, width))
+        .run(
+            kernels,
+            (k, p) ->
+                k.residualLayerNorm(
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.size(),
+                    p.width()));
   }
 
   @Override
@@ -410,18 +467,31 @@ public final class CpuDevice implements Device {
       int width,
       boolean accumulate) {
     long n = (long) rows * width;
-    this.rows.layerNormBackward(
-        need("dIn", dIn, n),
-        need("dGamma", dGamma, width),
-        need("dBeta", dBeta, width),
-        need("dOut", dOut, n),
-        need("in", in, n),
-        need("mean", mean, rows),
-        need("rstd", rstd, rows),
-        need("gamma", gamma, width),
-        rows,
-        width,
-        accumulate);
+    KernelCall.overSummedRows(rows, width)
+        .split(need("dIn", dIn, n))
+        .summed(need("dGamma", dGamma, width), width)
+        .summed(need("dBeta", dBeta, width), width)
+        .split(need("dOut", dOut, n))
+        .split(need("in", in, n))
+        .split(need("mean", mean, rows), 1)
+        .split(need("rstd", rstd, rows), 1)
+        .with(need("gamma", gamma, width))
+        .with(accumulate)
+        .run(
+            kernels,
+            (k, p) ->
+                k.layerNormBackward(
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.size(),
+                    p.width(),
+                    p.flag()));
   }
 
   @Override
@@ -433,14 +503,27 @@ public final class CpuDevice implements Device {
       int rows,
       int period,
       int width) {
-    this.rows.embedding(
-        need("out", out, (long) rows * width),
-        need("tokens", tokens, rows),
-        tokenTable.address(),
-        need("positionTable", positionTable, (long) Math.min(rows, period) * width),
-        rows,
-        period,
-        width);
+    KernelCall.overRows(rows, width)
+        .split(need("out", out, (long) rows * width))
+        .split(need("tokens", tokens, rows), 1)
+        .with(tokenTable.address())
+        .with(need("positionTable", positionTable, (long) Math.min(rows, period) * width))
+        .with(period)
+        .run(kernels, CpuDevice::embedding);
+  }
+
+  private static void embedding(RowKernels kernels, Piece p) {
+    long out = p.address();
+    long tokens = p.address();
+    long tokenTable = p.address();
+    long positionTable = p.address();
+    int period = p.integer();
+    long bytes = 4L * p.width();
+    for (int r = 0; r < p.size(); r++) {
+      long token = tokenTable + ALL.get(ValueLayout.JAVA_INT_UNALIGNED, tokens + 4L * r) * bytes;
+      long position = positionTable + (p.from() + r) % period * bytes;
+      kernels.add(out + r * bytes, token, position, p.width());
+    }
   }
 
   @Override
@@ -452,14 +535,12 @@ public final class CpuDevice implements Device {
       int rows,
       int period,
       int width) {
-    this.rows.embeddingBackward(
-        dTokenTable.address(),
-        need("dPositionTable", dPositionTable, (long) Math.min(rows, period) * width),
-        need("tokens", tokens, rows),
-        need("dOut", dOut, (long) rows * width),
-        rows,
-        period,
-        width);
+    long positions = need("dPositionTable", dPositionTable, (long) Math.min(rows, period) * width);
+    decoder.lookupBackward(dTokenTable, tokens, dOut, rows, width);
+    for (int r = 0; r < rows; r += period) {
+      long count = (long) Math.min(period, rows - r) * width;
+      add(positions, positions, dOut.address() + 4L * r * width, count);
+    }
   }
 
   @Override
@@ -573,31 +654,48 @@ public final class CpuDevice implements Device {
 
   @Override
   public double crossEntropy(DeviceVector logits, DeviceVector targets, int rows, int width) {
-    return this.rows.crossEntropy(
-        need("logits", logits, (long) rows * width), need("targets", targets, rows), rows, width);
+    return KernelCall.overRows(rows, width)
+        .split(need("logits", logits, (long) rows * width))
+        .split(need("targets", targets, rows), 1)
+        .sum(
+            kernels,
+            (k, p) -> p.add(k.crossEntropy(p.address(), p.address(), p.size(), p.width())));
   }
 
   @Override
   public double crossEntropyBackward(
       DeviceVector logits, DeviceVector targets, int rows, int width, float gradientScale) {
-    return this.rows.crossEntropyBackward(
-        need("logits", logits, (long) rows * width),
-        need("targets", targets, rows),
-        rows,
-        width,
-        gradientScale);
+    return KernelCall.overRows(rows, width)
+        .split(need("logits", logits, (long) rows * width))
+        .split(need("targets", targets, rows), 1)
+        .withFloat(gradientScale)
+        .sum(
+            kernels,
+            (k, p) ->
+                p.add(
+                    k.crossEntropyBackward(
+                        p.address(), p.address(), p.size(), p.width(), p.floatValue())));
   }
 
   @Override
   public void sgdStep(
       DeviceVector x, DeviceVector g, double rate, double decay, double gradientScale) {
-    rows.sgdStep(
-        x.address(),
-        need("g", g, x.length()),
-        x.length(),
-        (float) rate,
-        (float) decay,
-        (float) gradientScale);
+    KernelCall.overElements(x.length())
+        .split(x.address())
+        .split(need("g", g, x.length()))
+        .withFloat((float) rate)
+        .withFloat((float) decay)
+        .withFloat((float) gradientScale)
+        .run(
+            kernels,
+            (k, p) ->
+                k.sgdStep(
+                    p.address(),
+                    p.address(),
+                    p.size(),
+                    p.floatValue(),
+                    p.floatValue(),
+                    p.floatValue()));
   }
 
   @Override
@@ -610,16 +708,28 @@ public final class CpuDevice implements Device {
       boolean nesterov,
       double decay,
       double gradientScale) {
-    rows.momentumStep(
-        x.address(),
-        need("m", m, x.length()),
-        need("g", g, x.length()),
-        x.length(),
-        (float) rate,
-        (float) momentum,
-        nesterov,
-        (float) decay,
-        (float) gradientScale);
+    KernelCall.overElements(x.length())
+        .split(x.address())
+        .split(need("m", m, x.length()))
+        .split(need("g", g, x.length()))
+        .withFloat((float) rate)
+        .withFloat((float) momentum)
+        .with(nesterov)
+        .withFloat((float) decay)
+        .withFloat((float) gradientScale)
+        .run(
+            kernels,
+            (k, p) ->
+                k.momentumStep(
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.size(),
+                    p.floatValue(),
+                    p.floatValue(),
+                    p.flag(),
+                    p.floatValue(),
+                    p.floatValue()));
   }
 
   @Override
@@ -635,19 +745,34 @@ public final class CpuDevice implements Device {
       double weightDecay,
       long step,
       double gradientScale) {
-    rows.adamWStep(
-        x.address(),
-        need("m", m, x.length()),
-        need("v", v, x.length()),
-        need("g", g, x.length()),
-        x.length(),
-        (float) beta1,
-        (float) beta2,
-        (float) epsilon,
-        (float) (1 - rate * weightDecay),
-        (float) (rate / (1 - Math.pow(beta1, step))),
-        (float) (1 / Math.sqrt(1 - Math.pow(beta2, step))),
-        (float) gradientScale);
+    KernelCall.overElements(x.length())
+        .split(x.address())
+        .split(need("m", m, x.length()))
+        .split(need("v", v, x.length()))
+        .split(need("g", g, x.length()))
+        .withFloat((float) beta1)
+        .withFloat((float) beta2)
+        .withFloat((float) epsilon)
+        .withFloat((float) (1 - rate * weightDecay))
+        .withFloat((float) (rate / (1 - Math.pow(beta1, step))))
+        .withFloat((float) (1 / Math.sqrt(1 - Math.pow(beta2, step))))
+        .withFloat((float) gradientScale)
+        .run(
+            kernels,
+            (k, p) ->
+                k.adamWStep(
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.address(),
+                    p.size(),
+                    p.floatValue(),
+                    p.floatValue(),
+                    p.floatValue(),
+                    p.floatValue(),
+                    p.floatValue(),
+                    p.floatValue(),
+                    p.floatValue()));
   }
 
   @Override

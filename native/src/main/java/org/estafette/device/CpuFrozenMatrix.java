@@ -54,7 +54,7 @@ final class CpuFrozenMatrix implements FrozenMatrix {
     int k = transposed ? columns : rows;
     long a = need("in", in, (long) count * k);
     long c = need("out", out, (long) count * n);
-    TiledProduct.multiply(gemm, transposed, count, n, k, a, weights, accumulate, c);
+    TiledProduct.multiply(gemm, transposed, count, n, k, a, k, weights, accumulate, c, n);
     Reference.reachabilityFence(parts);
   }
 

@@ -165,16 +165,13 @@ public final class Devices {
   private static Numbered numbered(DeviceProvider provider, String name, String index) {
     int which = index == null ? 0 : Integer.parseInt(index);
     if (which >= provider.count()) {
+      String kind = provider.kind();
+      String expected =
+          provider.count() == 0
+              ? "auto or cpu, such as --device cpu"
+              : kind + ":0 … " + kind + ":" + (provider.count() - 1);
       throw new IllegalArgumentException(
-          "device="
-              + name
-              + ": "
-              + provider.reason()
-              + " (expected "
-              + (provider.count() == 0
-                  ? "auto or cpu, such as --device cpu"
-                  : provider.kind() + ":0 … " + provider.kind() + ":" + (provider.count() - 1))
-              + ")");
+          "device=" + name + ": " + provider.reason() + " (expected " + expected + ")");
     }
     return new Numbered(provider, which);
   }

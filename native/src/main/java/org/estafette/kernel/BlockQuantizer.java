@@ -5,7 +5,7 @@ import static org.estafette.kernel.RawMemory.get;
 import static org.estafette.kernel.RawMemory.set;
 
 import java.lang.foreign.ValueLayout;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /**
  * Quantizes float32 vectors to 8 or 4 bits per element.
@@ -350,12 +350,9 @@ public final class BlockQuantizer implements Quantizer {
     int exponent = (ALL.get(ValueLayout.JAVA_BYTE, packed) & 255) - 127;
     if (exponent < MIN_EXPONENT || exponent > 129 - bits) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "a block of packed levels has exponent=%d (expected %d … %d)",
-              exponent,
-              MIN_EXPONENT,
-              129 - bits));
+              exponent, MIN_EXPONENT, 129 - bits));
     }
     return power(exponent);
   }

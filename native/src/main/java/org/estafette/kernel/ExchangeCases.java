@@ -2,7 +2,6 @@ package org.estafette.kernel;
 
 import static org.estafette.kernel.KernelCase.exact;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 
@@ -56,27 +55,14 @@ final class ExchangeCases {
     return new long[] {o.floats(N), o.floats(N), o.floats(N), o.floats(N)};
   }
 
-  /** A case takes whether to use the codec that runs get, or else the scalar one. */
+  /** A case takes whether to use the vector loops, which this processor must have. */
   static List<KernelCase<Boolean>> codecs() {
     return List.of(
-        exact(
-            "8 bits",
-            (best, o) -> blocks(best ? BlockQuantizer.of(8) : new BlockQuantizer(8, false), o)),
-        exact(
-            "4 bits",
-            (best, o) -> blocks(best ? BlockQuantizer.of(4) : new BlockQuantizer(4, false), o)),
-        exact(
-            "2 bits", (best, o) -> bins(best ? BinQuantizer.of(2) : new BinQuantizer(2, false), o)),
-        exact(
-            "1 bit", (best, o) -> bins(best ? BinQuantizer.of(1) : new BinQuantizer(1, false), o)),
-        exact(
-            "top-k",
-            (best, o) ->
-                topK(
-                    best
-                        ? new TopK(256, 8, TopK.Levels.MEANS)
-                        : new TopK(256, 8, TopK.Levels.MEANS, false),
-                    o)));
+        exact("8 bits", (vectors, o) -> blocks(new BlockQuantizer(8, vectors), o)),
+        exact("4 bits", (vectors, o) -> blocks(new BlockQuantizer(4, vectors), o)),
+        exact("2 bits", (vectors, o) -> bins(new BinQuantizer(2, vectors), o)),
+        exact("1 bit", (vectors, o) -> bins(new BinQuantizer(1, vectors), o)),
+        exact("top-k", (vectors, o) -> topK(new TopK(256, 8, TopK.Levels.MEANS, vectors), o)));
   }
 
   private static void blocks(BlockQuantizer codec, RandomOperands o) {
@@ -92,18 +78,9 @@ final class ExchangeCases {
     int n = BinQuantizer.BLOCK + 19;
     MemorySegment encoded = o.bytes(codec.bytes(n));
     codec.encode(o.floats(n), o.floats(n), n, encoded.address());
-    codec.decode(
-        encoded,
-        o.floats(n),
-        n); // The vector loop leaves the scratch alone, so it is not among the results.
-    try (Arena arena = Arena.ofConfined()) {
-      codec.addBlock(
-          encoded.address(),
-          BinQuantizer.BLOCK,
-          0.3f,
-          o.floats(n),
-          arena.allocate(4L * n, 64).address());
-    }
+    codec.decode(encoded, o.floats(n), n);
+    // The vector loop leaves the scratch alone, so it is not among the results.
+    codec.addBlock(encoded.address(), BinQuantizer.BLOCK, 0.3f, o.floats(n), o.scratch(n));
   }
 
   private static void topK(TopK codec, RandomOperands o) {

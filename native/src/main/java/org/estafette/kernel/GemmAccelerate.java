@@ -26,8 +26,7 @@ final class GemmAccelerate {
     try {
       return of(SymbolLookup.libraryLookup(name, Arena.global()));
     } catch (IllegalArgumentException | NoSuchElementException | IllegalCallerException e) {
-      throw new GemmUnavailableException(
-          "Accelerate cannot be loaded (" + GemmUnavailableException.rootMessage(e) + ").", e);
+      throw GemmUnavailableException.notLoaded("Accelerate", e);
     }
   }
 

@@ -1,8 +1,8 @@
 package org.estafette.kernel;
 
 import java.lang.invoke.MethodHandle;
-import java.util.Locale;
 import java.util.Optional;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Libraries;
 
 /**
@@ -135,14 +135,9 @@ public final class GemmBfloat16 implements TileGemm {
     }
     if (status != 0) {
       throw new IllegalStateException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "%s status=%d (expected 0) m=%d n=%d k=%d; set compute.precision=float32",
-              Library.NAME,
-              status,
-              m,
-              n,
-              k));
+              Library.NAME, status, m, n, k));
     }
   }
 

@@ -2,7 +2,7 @@ package org.estafette.kernel;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 
 /** oneDNN's {@code dnnl_sgemm}, single-threaded. */
@@ -181,16 +181,9 @@ final class GemmOneDnn implements Gemm {
     }
     if (status != 0) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "dnnl_sgemm status=%d (expected 0) m=%d n=%d k=%d lda=%d ldb=%d ldc=%d",
-              status,
-              m,
-              n,
-              k,
-              lda,
-              ldb,
-              ldc));
+              status, m, n, k, lda, ldb, ldc));
     }
   }
 

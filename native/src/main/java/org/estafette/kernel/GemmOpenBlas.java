@@ -37,13 +37,7 @@ final class GemmOpenBlas {
         | IllegalCallerException
         | ExceptionInInitializerError
         | NoClassDefFoundError e) {
-      throw new GemmUnavailableException(
-          "OpenBLAS in "
-              + file.getParent()
-              + " cannot be loaded ("
-              + GemmUnavailableException.rootMessage(e)
-              + ").",
-          e);
+      throw GemmUnavailableException.notLoaded("OpenBLAS in " + file.getParent(), e);
     }
   }
 }

@@ -2,6 +2,7 @@ package org.estafette.kernel;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.notice.Texts;
 import org.estafette.platform.Libraries;
 import org.estafette.platform.Platform;
 
@@ -64,12 +65,9 @@ public final class GemmProviders {
     }
     String used =
         all.stream().filter(GemmProvider::available).findFirst().map(GemmProvider::name).orElse("");
-    return "matrix products are slower with "
-        + used
-        + " than with "
-        + preferred.name()
-        + ": "
-        + preferred.reason();
+    return Texts.format(
+        "matrix products are slower with %s than with %s: %s",
+        used, preferred.name(), preferred.reason());
   }
 
   /** The library that this platform prefers, whether or not it is available. */

@@ -10,12 +10,13 @@ final class GemmUnavailableException extends Exception {
     super(message, cause);
   }
 
-  /** The message of the innermost cause, which says why loading failed. */
-  static String rootMessage(Throwable e) {
-    Throwable t = e;
-    while (t.getCause() != null) {
-      t = t.getCause();
+  /** For a library that did not load. The innermost cause says why. */
+  static GemmUnavailableException notLoaded(String library, Throwable e) {
+    Throwable root = e;
+    while (root.getCause() != null) {
+      root = root.getCause();
     }
-    return String.valueOf(t.getMessage());
+    return new GemmUnavailableException(
+        library + " cannot be loaded (" + root.getMessage() + ").", e);
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -49,56 +50,47 @@ public final class KernelCheck {
     if (vectors.verdict() == Verdict.BAD) {
       return;
     }
-    findings.accept(
-        attempt(
-            "rows",
-            what ->
-                compare(what, LayerCases.rows(), RowKernels.best(), RowKernels.scalar(), rounds)));
-    findings.accept(
-        attempt(
-            "decoder",
-            what ->
-                compare(
-                    what,
-                    LayerCases.decoder(),
-                    DecoderKernels.best(),
-                    DecoderKernels.scalar(),
-                    rounds)));
-    findings.accept(
-        attempt(
-            "attention",
-            what ->
-                compare(
-                    what,
-                    LayerCases.attention(),
-                    AttentionKernels.best(),
-                    AttentionKernels.scalar(),
-                    rounds)));
+    BiConsumer<String, Function<String, Finding>> check =
+        (what, how) -> findings.accept(attempt(what, how));
+    check.accept(
+        "rows",
+        what -> compare(what, LayerCases.rows(), RowKernels.best(), RowKernels.scalar(), rounds));
+    check.accept(
+        "decoder",
+        what ->
+            compare(
+                what,
+                LayerCases.decoder(),
+                DecoderKernels.best(),
+                DecoderKernels.scalar(),
+                rounds));
+    check.accept(
+        "attention",
+        what ->
+            compare(
+                what,
+                LayerCases.attention(),
+                AttentionKernels.best(),
+                AttentionKernels.scalar(),
+                rounds));
     ServiceLoader.load(Part.class).forEach(part -> findings.accept(part.check(rounds)));
-    findings.accept(
-        attempt(
-            "weights",
-            what ->
-                WeightKernels.VECTORIZED
-                    ? compare(what, MatrixCases.weights(), true, false, rounds)
-                    : scalar(what)));
-    findings.accept(
-        attempt(
-            "outer steps",
-            what ->
-                compare(
-                    what,
-                    ExchangeCases.outer(),
-                    OuterKernels.best(),
-                    OuterKernels.scalar(),
-                    rounds)));
-    findings.accept(
-        attempt(
-            "codecs",
-            what ->
-                BlockQuantizer.VECTORIZED
-                    ? compare(what, ExchangeCases.codecs(), true, false, rounds)
-                    : scalar(what)));
+    check.accept(
+        "weights",
+        what ->
+            WeightKernels.VECTORIZED
+                ? compare(what, MatrixCases.weights(), true, false, rounds)
+                : scalar(what));
+    check.accept(
+        "outer steps",
+        what ->
+            compare(
+                what, ExchangeCases.outer(), OuterKernels.best(), OuterKernels.scalar(), rounds));
+    check.accept(
+        "codecs",
+        what ->
+            BlockQuantizer.VECTORIZED
+                ? compare(what, ExchangeCases.codecs(), true, false, rounds)
+                : scalar(what));
     try {
       GemmProviders.all().forEach(provider -> products(provider, rounds, findings));
     } catch (RuntimeException | LinkageError e) {
@@ -132,29 +124,26 @@ public final class KernelCheck {
     findings.accept(
         attempt(
             provider.name(),
-            what ->
-                described(
-                    gemm.description(),
-                    compare(
-                        what,
-                        cases,
-                        MatrixCases.of(gemm),
-                        MatrixCases.scalar(false),
-                        java ? rounds : 1))));
+            what -> {
+              Finding finding =
+                  compare(
+                      what,
+                      cases,
+                      MatrixCases.of(gemm),
+                      MatrixCases.scalar(false),
+                      java ? rounds : 1);
+              return described(gemm.description(), finding);
+            }));
     GemmBfloat16.of(gemm)
-        .ifPresent(mixed ->
-            findings.accept(
-                attempt(
-                    "bfloat16",
-                    what ->
-                        described(
-                            mixed.description(),
-                            compare(
-                                what,
-                                cases,
-                                MatrixCases.of(mixed),
-                                MatrixCases.scalar(true),
-                                1)))));
+        .map(mixed ->
+            attempt(
+                "bfloat16",
+                what -> {
+                  Finding finding =
+                      compare(what, cases, MatrixCases.of(mixed), MatrixCases.scalar(true), 1);
+                  return described(mixed.description(), finding);
+                }))
+        .ifPresent(findings);
   }
 
   private static Finding described(String library, Finding finding) {

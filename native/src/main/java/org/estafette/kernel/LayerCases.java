@@ -51,22 +51,12 @@ final class LayerCases {
         close("tanhBackward", (k, o) -> k.tanhBackward(all(o), all(o), N)),
         close("causalSoftmax", (k, o) -> k.causalSoftmax(all(o), WIDTH, ROWS, WIDTH, 62, 3)),
         close(
-            "causalSoftmaxBackward",
-            (k, o) -> k.causalSoftmaxBackward(all(o), all(o), WIDTH, ROWS, WIDTH, 62, 0.5f)),
-        close(
             "crossEntropy",
             (k, o) -> o.result(k.crossEntropy(all(o), o.indices(ROWS, WIDTH), ROWS, WIDTH))),
         close(
             "crossEntropyBackward",
             (k, o) ->
                 o.result(k.crossEntropyBackward(all(o), o.indices(ROWS, WIDTH), ROWS, WIDTH, 8))),
-        close(
-            "embedding",
-            (k, o) -> k.embedding(all(o), o.indices(ROWS, ROWS), all(o), all(o), ROWS, 3, WIDTH)),
-        close(
-            "embeddingBackward",
-            (k, o) ->
-                k.embeddingBackward(all(o), all(o), o.indices(ROWS, ROWS), all(o), ROWS, 3, WIDTH)),
         close("add", (k, o) -> k.add(all(o), all(o), all(o), N)),
         close("sgdStep", (k, o) -> k.sgdStep(all(o), all(o), N, 0.3f, 0.1f, 0.7f)),
         close(

@@ -2,8 +2,7 @@ package org.estafette.kernel;
 
 /** Selects the row, decoder and attention kernels: all vectorised, or all scalar. */
 final class LayerKernelsProvider {
-  private static final String REFUSAL = VectorModule.refusal();
-  private static final boolean VECTORIZED = REFUSAL.isEmpty();
+  private static final boolean VECTORIZED = VectorModule.refusal().isEmpty();
 
   static final RowKernels SCALAR_ROW = new RowKernelsScalar();
   static final RowKernels BEST_ROW = VECTORIZED ? new RowKernelsVector() : SCALAR_ROW;
@@ -13,11 +12,6 @@ final class LayerKernelsProvider {
   static final AttentionKernels SCALAR_ATTENTION = new AttentionKernelsScalar();
   static final AttentionKernels BEST_ATTENTION =
       VECTORIZED ? new AttentionKernelsVector() : SCALAR_ATTENTION;
-
-  static final String REASON =
-      VECTORIZED
-          ? "The row kernels use the Vector API with " + Lanes.F.vectorBitSize() + " bits."
-          : "The row kernels are scalar: " + REFUSAL + ".";
 
   private LayerKernelsProvider() {}
 }

@@ -15,9 +15,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.UserCache;
+import org.estafette.notice.Texts;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Libraries;
 import org.estafette.platform.Platform;
 import org.slf4j.Logger;
@@ -130,13 +131,10 @@ final class NativeLibraries {
       }
     } catch (IOException | UncheckedIOException e) {
       throw new GemmUnavailableException(
-          "its libraries cannot be written to "
-              + target
-              + " ("
-              + e
-              + "); set a writable folder with XDG_CACHE_HOME=DIR or -D"
-              + CACHE_PROPERTY
-              + "=DIR.",
+          Texts.format(
+              "its libraries cannot be written to %s (%s); set a writable folder with"
+                  + " XDG_CACHE_HOME=DIR or -D%s=DIR.",
+              target, e, CACHE_PROPERTY),
           e);
     }
     return new Folder(target, temporary);
@@ -161,8 +159,8 @@ final class NativeLibraries {
   }
 
   private static void remove(Path folder) {
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : (Iterable<Path>) files::iterator) {
+    try {
+      for (Path file : Folders.list(folder)) {
         Files.deleteIfExists(file);
       }
       Files.deleteIfExists(folder);

@@ -39,13 +39,7 @@ final class OneDnn {
       // Calls it now, so that a broken library is detected here and not during training.
       ensureOneThread();
     } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
-      throw new GemmUnavailableException(
-          "oneDNN in "
-              + libraries
-              + " cannot be loaded ("
-              + GemmUnavailableException.rootMessage(e)
-              + ").",
-          e);
+      throw GemmUnavailableException.notLoaded("oneDNN in " + libraries, e);
     }
     loaded = true;
   }

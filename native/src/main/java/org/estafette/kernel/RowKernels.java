@@ -18,11 +18,6 @@ public interface RowKernels {
     return LayerKernelsProvider.SCALAR_ROW;
   }
 
-  /** Which implementation {@link #best} is and why, in one sentence. */
-  static String reason() {
-    return LayerKernelsProvider.REASON;
-  }
-
   String name();
 
   /**
@@ -94,13 +89,13 @@ public interface RowKernels {
   void biasRelu(long x, long bias, int rows, int width);
 
   /** d = d where out > 0, else 0. */
-  void reluBackward(long d, long out, long count);
+  void reluBackward(long d, long out, int count);
 
   /** x = tanh(x + bias). */
   void biasTanh(long x, long bias, int rows, int width);
 
   /** d = d·(1 − out²). */
-  void tanhBackward(long d, long out, long count);
+  void tanhBackward(long d, long out, int count);
 
   /**
    * Causal softmax in place: in row r, the first {@code firstLength + r} columns become
@@ -109,13 +104,6 @@ public interface RowKernels {
    * @param ld leading dimension: elements from one row to the next
    */
   void causalSoftmax(long x, int ld, int rows, int columns, int firstLength, float scale);
-
-  /**
-   * Gradient of {@link #causalSoftmax} in place: d = scale·p·(d − Σ p·d) per row over its unmasked
-   * columns, the others 0.
-   */
-  void causalSoftmaxBackward(
-      long d, long p, int ld, int rows, int columns, int firstLength, float scale);
 
   /**
    * Softmax cross-entropy of each row of logits with its target class, in nats.
@@ -128,25 +116,11 @@ public interface RowKernels {
   /** As {@link #crossEntropy}; the logits become gradientScale·(softmax − onehot(target)). */
   double crossEntropyBackward(long logits, long targets, int rows, int width, float gradientScale);
 
-  /** out row r = tokenTable[tokens[r]] + positionTable[r mod period]. */
-  void embedding(
-      long out, long tokens, long tokenTable, long positionTable, int rows, int period, int width);
-
-  /** dTokenTable[tokens[r]] += dOut row r; dPositionTable[r mod period] += dOut row r. */
-  void embeddingBackward(
-      long dTokenTable,
-      long dPositionTable,
-      long tokens,
-      long dOut,
-      int rows,
-      int period,
-      int width);
-
   /** out = a + b. */
-  void add(long out, long a, long b, long count);
+  void add(long out, long a, long b, int count);
 
   /** x −= rate·(gradientScale·g + decay·x): SGD, as in PyTorch. */
-  void sgdStep(long x, long g, long count, float rate, float decay, float gradientScale);
+  void sgdStep(long x, long g, int count, float rate, float decay, float gradientScale);
 
   /**
    * SGD with momentum, as in PyTorch: g ← gradientScale·g + decay·x; m ← momentum·m + g; x −=
@@ -156,7 +130,7 @@ public interface RowKernels {
       long x,
       long m,
       long g,
-      long count,
+      int count,
       float rate,
       float momentum,
       boolean nesterov,
@@ -173,7 +147,7 @@ public interface RowKernels {
       long m,
       long v,
       long g,
-      long count,
+      int count,
       float beta1,
       float beta2,
       float epsilon,

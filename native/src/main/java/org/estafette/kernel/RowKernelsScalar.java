@@ -171,7 +171,7 @@ final class RowKernelsScalar implements RowKernels {
   }
 
   @Override
-  public void reluBackward(long d, long out, long count) {
+  public void reluBackward(long d, long out, int count) {
     for (long i = 0; i < count; i++) {
       if (!(get(out, i) > 0)) {
         set(d, i, 0);
@@ -188,7 +188,7 @@ final class RowKernelsScalar implements RowKernels {
   }
 
   @Override
-  public void tanhBackward(long d, long out, long count) {
+  public void tanhBackward(long d, long out, int count) {
     for (long i = 0; i < count; i++) {
       double y = get(out, i);
       set(d, i, get(d, i) * (1 - y * y));
@@ -210,22 +210,6 @@ final class RowKernelsScalar implements RowKernels {
       }
       for (int i = 0; i < columns; i++) {
         set(x, row + i, i < length ? Math.exp(scale * (get(x, row + i) - max)) / sum : 0);
-      }
-    }
-  }
-
-  @Override
-  public void causalSoftmaxBackward(
-      long d, long p, int ld, int rows, int columns, int firstLength, float scale) {
-    for (int r = 0; r < rows; r++) {
-      long row = (long) r * ld;
-      int length = Math.min(columns, firstLength + r);
-      double sum = 0;
-      for (int i = 0; i < length; i++) {
-        sum += (double) get(p, row + i) * get(d, row + i);
-      }
-      for (int i = 0; i < columns; i++) {
-        set(d, row + i, i < length ? scale * get(p, row + i) * (get(d, row + i) - sum) : 0);
       }
     }
   }
@@ -273,49 +257,14 @@ final class RowKernelsScalar implements RowKernels {
   }
 
   @Override
-  public void embedding(
-      long out, long tokens, long tokenTable, long positionTable, int rows, int period, int width) {
-    for (int r = 0; r < rows; r++) {
-      long token = (long) getInt(tokens, r) * width;
-      long position = (long) (r % period) * width;
-      for (int i = 0; i < width; i++) {
-        set(
-            out,
-            (long) r * width + i,
-            (double) get(tokenTable, token + i) + get(positionTable, position + i));
-      }
-    }
-  }
-
-  @Override
-  public void embeddingBackward(
-      long dTokenTable,
-      long dPositionTable,
-      long tokens,
-      long dOut,
-      int rows,
-      int period,
-      int width) {
-    for (int r = 0; r < rows; r++) {
-      long token = (long) getInt(tokens, r) * width;
-      long position = (long) (r % period) * width;
-      for (int i = 0; i < width; i++) {
-        float d = get(dOut, (long) r * width + i);
-        add(dTokenTable, token + i, d);
-        add(dPositionTable, position + i, d);
-      }
-    }
-  }
-
-  @Override
-  public void add(long out, long a, long b, long count) {
+  public void add(long out, long a, long b, int count) {
     for (long i = 0; i < count; i++) {
       set(out, i, get(a, i) + get(b, i));
     }
   }
 
   @Override
-  public void sgdStep(long x, long g, long count, float rate, float decay, float gradientScale) {
+  public void sgdStep(long x, long g, int count, float rate, float decay, float gradientScale) {
     for (long i = 0; i < count; i++) {
       float now = get(x, i);
       float d = Math.fma(decay, now, gradientScale * get(g, i));
@@ -328,7 +277,7 @@ final class RowKernelsScalar implements RowKernels {
       long x,
       long m,
       long g,
-      long count,
+      int count,
       float rate,
       float momentum,
       boolean nesterov,
@@ -349,7 +298,7 @@ final class RowKernelsScalar implements RowKernels {
       long m,
       long v,
       long g,
-      long count,
+      int count,
       float beta1,
       float beta2,
       float epsilon,

@@ -14,8 +14,6 @@ import jdk.incubator.vector.VectorMask;
  * otherwise the JIT would exceed its inlining limits, leave calls in the loop and allocate vectors.
  */
 public final class RowKernelsVector implements RowKernels {
-  /** Elements per call of an elementwise kernel, so that its loop can use an int counter. */
-  private static final int CHUNK = 1 << 20;
 
   private static final float EPSILON = (float) RowKernelsScalar.EPSILON;
   private static final float LOWEST = Float.NEGATIVE_INFINITY;
@@ -584,13 +582,7 @@ public final class RowKernelsVector implements RowKernels {
   }
 
   @Override
-  public void reluBackward(long d, long out, long count) {
-    for (long i = 0; i < count; i += CHUNK) {
-      reluBackwardChunk(d + 4 * i, out + 4 * i, chunk(count, i));
-    }
-  }
-
-  private static void reluBackwardChunk(long d, long out, int count) {
+  public void reluBackward(long d, long out, int count) {
     int bound = Lanes.bound(count);
     for (int i = 0; i < bound; i += Lanes.L) {
       long at = 4L * i;
@@ -629,13 +621,7 @@ public final class RowKernelsVector implements RowKernels {
   }
 
   @Override
-  public void tanhBackward(long d, long out, long count) {
-    for (long i = 0; i < count; i += CHUNK) {
-      tanhBackwardChunk(d + 4 * i, out + 4 * i, chunk(count, i));
-    }
-  }
-
-  private static void tanhBackwardChunk(long d, long out, int count) {
+  public void tanhBackward(long d, long out, int count) {
     int bound = Lanes.bound(count);
     for (int i = 0; i < bound; i += Lanes.L) {
       long at = 4L * i;
@@ -742,53 +728,6 @@ public final class RowKernelsVector implements RowKernels {
   }
 
   @Override
-  public void causalSoftmaxBackward(
-      long d, long p, int ld, int rows, int columns, int firstLength, float scale) {
-    for (int r = 0; r < rows; r++) {
-      long row = 4L * r * ld;
-      int length = Math.min(columns, firstLength + r);
-      softmaxBackward(d + row, p + row, length, columns, scale);
-    }
-  }
-
-  /** d = scale·p·(d − Σ p·d) over the first {@code length} columns, 0 in the others. */
-  private static void softmaxBackward(long d, long p, int length, int columns, float scale) {
-    int bound = Lanes.bound(length);
-    FloatVector sums = Lanes.zero();
-    for (int i = 0; i < bound; i += Lanes.L) {
-      sums = Lanes.load(p + 4L * i).fma(Lanes.load(d + 4L * i), sums);
-    }
-    VectorMask<Float> tail = Lanes.first(length - bound);
-    if (bound < length) {
-      sums = Lanes.load(p + 4L * bound, tail).fma(Lanes.load(d + 4L * bound, tail), sums);
-    }
-    FloatVector sum = Lanes.all(Lanes.sum(sums));
-    FloatVector factor = Lanes.all(scale);
-    for (int i = 0; i < bound; i += Lanes.L) {
-      long at = 4L * i;
-      FloatVector centered = Lanes.load(d + at).sub(sum);
-      Lanes.store(centered.mul(Lanes.load(p + at).mul(factor)), d + at);
-    }
-    int done = length;
-    if (bound < length) {
-      long at = 4L * bound;
-      FloatVector centered = Lanes.load(d + at, tail).sub(sum);
-      // The mask loads p as 0 beyond the row's length, so the result is 0 there.
-      FloatVector last = centered.mul(Lanes.load(p + at, tail).mul(factor));
-      int whole = bound + Lanes.L;
-      if (whole <= columns) {
-        Lanes.store(last, d + at);
-        done = whole;
-      } else {
-        Lanes.store(last, d + at, tail);
-      }
-    }
-    if (done < columns) {
-      zero(d + 4L * done, columns - done);
-    }
-  }
-
-  @Override
   public double crossEntropy(long logits, long targets, int rows, int width) {
     double loss = 0;
     for (int r = 0; r < rows; r++) {
@@ -856,16 +795,7 @@ public final class RowKernelsVector implements RowKernels {
   }
 
   @Override
-  public void embedding(
-      long out, long tokens, long tokenTable, long positionTable, int rows, int period, int width) {
-    for (int r = 0; r < rows; r++) {
-      long token = tokenTable + 4L * width * Lanes.getInt(tokens + 4L * r);
-      long position = positionTable + 4L * width * (r % period);
-      addChunk(out + 4L * r * width, token, position, width);
-    }
-  }
-
-  private static void addChunk(long out, long a, long b, int count) {
+  public void add(long out, long a, long b, int count) {
     int bound = Lanes.bound(count);
     for (int i = 0; i < bound; i += Lanes.L) {
       long at = 4L * i;
@@ -879,38 +809,7 @@ public final class RowKernelsVector implements RowKernels {
   }
 
   @Override
-  public void embeddingBackward(
-      long dTokenTable,
-      long dPositionTable,
-      long tokens,
-      long dOut,
-      int rows,
-      int period,
-      int width) {
-    for (int r = 0; r < rows; r++) {
-      long token = dTokenTable + 4L * width * Lanes.getInt(tokens + 4L * r);
-      long position = dPositionTable + 4L * width * (r % period);
-      long row = dOut + 4L * r * width;
-      addChunk(token, token, row, width);
-      addChunk(position, position, row, width);
-    }
-  }
-
-  @Override
-  public void add(long out, long a, long b, long count) {
-    for (long i = 0; i < count; i += CHUNK) {
-      addChunk(out + 4 * i, a + 4 * i, b + 4 * i, chunk(count, i));
-    }
-  }
-
-  @Override
-  public void sgdStep(long x, long g, long count, float rate, float decay, float gradientScale) {
-    for (long i = 0; i < count; i += CHUNK) {
-      sgd(x + 4 * i, g + 4 * i, chunk(count, i), rate, decay, gradientScale);
-    }
-  }
-
-  private static void sgd(long x, long g, int count, float rate, float decay, float gradientScale) {
+  public void sgdStep(long x, long g, int count, float rate, float decay, float gradientScale) {
     int bound = Lanes.bound(count);
     for (int i = 0; i < bound; i += Lanes.L) {
       long at = 4L * i;
@@ -928,30 +827,6 @@ public final class RowKernelsVector implements RowKernels {
 
   @Override
   public void momentumStep(
-      long x,
-      long m,
-      long g,
-      long count,
-      float rate,
-      float momentum,
-      boolean nesterov,
-      float decay,
-      float gradientScale) {
-    for (long i = 0; i < count; i += CHUNK) {
-      momentum(
-          x + 4 * i,
-          m + 4 * i,
-          g + 4 * i,
-          chunk(count, i),
-          rate,
-          momentum,
-          nesterov,
-          decay,
-          gradientScale);
-    }
-  }
-
-  private static void momentum(
       long x,
       long m,
       long g,
@@ -988,36 +863,6 @@ public final class RowKernelsVector implements RowKernels {
       long m,
       long v,
       long g,
-      long count,
-      float beta1,
-      float beta2,
-      float epsilon,
-      float decayFactor,
-      float stepSize,
-      float rootScale,
-      float gradientScale) {
-    for (long i = 0; i < count; i += CHUNK) {
-      adamW(
-          x + 4 * i,
-          m + 4 * i,
-          v + 4 * i,
-          g + 4 * i,
-          chunk(count, i),
-          beta1,
-          beta2,
-          epsilon,
-          decayFactor,
-          stepSize,
-          rootScale,
-          gradientScale);
-    }
-  }
-
-  private static void adamW(
-      long x,
-      long m,
-      long v,
-      long g,
       int count,
       float beta1,
       float beta2,
@@ -1049,9 +894,5 @@ public final class RowKernelsVector implements RowKernels {
       Lanes.set(
           x + at, Math.fma(decayFactor, Lanes.get(x + at), -(stepSize * first / denominator)));
     }
-  }
-
-  private static int chunk(long count, long from) {
-    return (int) Math.min(CHUNK, count - from);
   }
 }

@@ -71,20 +71,6 @@ public final class TiledProduct {
     product.run(gemm, transA, transB, m, n, k, a, lda, product.floats, accumulate, c, ldc);
   }
 
-  /** The product for dense A and C, and for weights B as they are stored. */
-  public static void multiply(
-      TileGemm gemm,
-      boolean transB,
-      int m,
-      int n,
-      int k,
-      long a,
-      WeightRows b,
-      boolean accumulate,
-      long c) {
-    OF_THREAD.get().run(gemm, false, transB, m, n, k, a, k, b, accumulate, c, n);
-  }
-
   /**
    * The product for weights B as they are stored, where the rows of A and C are {@code lda} and
    * {@code ldc} elements apart.

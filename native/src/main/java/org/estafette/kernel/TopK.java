@@ -7,7 +7,7 @@ import static org.estafette.kernel.RawMemory.set;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /**
  * Compresses a float32 vector about 100-fold: top-k sparsification with error feedback, and two
@@ -86,12 +86,8 @@ public final class TopK {
   TopK(int chunk, int most, Levels levels, boolean vectorized) {
     if (most < 1 || most > chunk || chunk > CHUNK) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "most=%d of chunk=%d (expected 1 <= most <= chunk <= %d)",
-              most,
-              chunk,
-              CHUNK));
+          Texts.format(
+              "most=%d of chunk=%d (expected 1 <= most <= chunk <= %d)", most, chunk, CHUNK));
     }
     this.vectorized = vectorized;
     this.levels = levels;
@@ -461,13 +457,9 @@ public final class TopK {
     int r = from.get(ValueLayout.JAVA_BYTE, 4);
     if (count < 0 || count > n || r < 0 || r > 30) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
+          Texts.format(
               "values=%d of %d in a Rice code with r=%d (expected 0 … %d, 0 … 30)",
-              count,
-              n,
-              r,
-              n));
+              count, n, r, n));
     }
     long at = HEADER_BYTES;
     long bits = 0;

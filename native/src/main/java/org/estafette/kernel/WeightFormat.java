@@ -1,6 +1,7 @@
 package org.estafette.kernel;
 
 import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /** How the weights of a frozen matrix are stored. All formats are little-endian. */
 public enum WeightFormat {
@@ -33,8 +34,7 @@ public enum WeightFormat {
   public long bytes(long weights) {
     if (weights % block != 0) {
       throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT, "%d weights in %s (expected a multiple of %d)", weights, this, block));
+          Texts.format("%d weights in %s (expected a multiple of %d)", weights, this, block));
     }
     return weights / block * blockBytes;
   }

@@ -3,7 +3,7 @@ package org.estafette.kernel;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
-import java.util.Locale;
+import org.estafette.notice.Texts;
 
 /**
  * Stores weights as ggml does: in blocks of {@link #BLOCK} numbers, each block a scale d in float16
@@ -75,7 +75,7 @@ public enum WeightQuantizer {
   public long bytes(long weights) {
     if (weights % BLOCK != 0) {
       throw new IllegalArgumentException(
-          String.format(Locale.ROOT, "weights=%d (expected a multiple of %d)", weights, BLOCK));
+          Texts.format("weights=%d (expected a multiple of %d)", weights, BLOCK));
     }
     return weights / BLOCK * blockBytes;
   }

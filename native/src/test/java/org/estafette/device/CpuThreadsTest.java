@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -118,11 +119,17 @@ final class CpuThreadsTest extends SharedOperations {
     exact(
         "embedding",
         () -> cpu.embedding(v[0], v[8], v[1], v[2], ROWS, 50, WIDTH),
-        () -> k.embedding(a[0], a[8], a[1], a[2], ROWS, 50, WIDTH));
+        () -> each(ROWS, i -> k.add(row(0, i), row(1, token(i)), row(2, i % 50), WIDTH)));
     exact(
         "embeddingBackward",
         () -> cpu.embeddingBackward(v[0], v[1], v[8], v[2], ROWS, 50, WIDTH),
-        () -> k.embeddingBackward(a[0], a[1], a[8], a[2], ROWS, 50, WIDTH));
+        () ->
+            each(
+                ROWS,
+                i -> {
+                  k.add(row(0, token(i)), row(0, token(i)), row(2, i), WIDTH);
+                  k.add(row(1, i % 50), row(1, i % 50), row(2, i), WIDTH);
+                }));
     close(
         "crossEntropy",
         () -> numbers[0] = cpu.crossEntropy(v[0], v[8], ROWS, WIDTH),
@@ -131,6 +138,14 @@ final class CpuThreadsTest extends SharedOperations {
         "crossEntropyBackward",
         () -> numbers[0] = cpu.crossEntropyBackward(v[0], v[8], ROWS, WIDTH, 3),
         () -> numbers[0] = k.crossEntropyBackward(a[0], a[8], ROWS, WIDTH, 3));
+  }
+
+  private long row(int vector, int index) {
+    return a[vector] + 4L * index * WIDTH;
+  }
+
+  private int token(int row) {
+    return f[8].segment().getAtIndex(ValueLayout.JAVA_INT, row);
   }
 
   private void addDecoder() {

@@ -234,7 +234,7 @@ class RowKernelsTest {
         "reluBackward",
         0,
         (k, b, r, w) -> {
-          k.reluBackward(b.buffer(r * w), b.buffer(r * w), (long) r * w);
+          k.reluBackward(b.buffer(r * w), b.buffer(r * w), r * w);
           return 0;
         });
     compare(
@@ -248,7 +248,7 @@ class RowKernelsTest {
         "tanhBackward",
         1e-5,
         (k, b, r, w) -> {
-          k.tanhBackward(b.buffer(r * w), b.buffer(r * w), (long) r * w);
+          k.tanhBackward(b.buffer(r * w), b.buffer(r * w), r * w);
           return 0;
         });
   }
@@ -261,15 +261,6 @@ class RowKernelsTest {
           2e-6,
           (k, b, r, w) -> {
             k.causalSoftmax(b.buffer(r * (w + 3)), w + 3, r, w, Math.min(first, w), 0.7f);
-            return 0;
-          });
-      compare(
-          "causalSoftmaxBackward",
-          1e-5,
-          (k, b, r, w) -> {
-            long d = b.buffer(r * (w + 3));
-            k.causalSoftmaxBackward(
-                d, b.buffer(r * (w + 3)), w + 3, r, w, Math.min(first, w), 0.7f);
             return 0;
           });
     }
@@ -286,38 +277,19 @@ class RowKernelsTest {
   }
 
   @Test
-  void embeddingsShouldAgree() {
-    compare(
-        "embedding",
-        1e-6,
-        (k, b, r, w) -> {
-          k.embedding(b.buffer(r * w), b.ints(r, 5), b.buffer(5 * w), b.buffer(3 * w), r, 3, w);
-          return 0;
-        });
-    compare(
-        "embeddingBackward",
-        1e-5,
-        (k, b, r, w) -> {
-          k.embeddingBackward(
-              b.buffer(5 * w), b.buffer(3 * w), b.ints(r, 5), b.buffer(r * w), r, 3, w);
-          return 0;
-        });
-  }
-
-  @Test
   void sumsAndOptimizerStepsShouldAgree() {
     compare(
         "add",
         0,
         (k, b, r, w) -> {
-          k.add(b.buffer(r * w), b.buffer(r * w), b.buffer(r * w), (long) r * w);
+          k.add(b.buffer(r * w), b.buffer(r * w), b.buffer(r * w), r * w);
           return 0;
         });
     compare(
         "sgdStep",
         1e-6,
         (k, b, r, w) -> {
-          k.sgdStep(b.buffer(r * w), b.buffer(r * w), (long) r * w, 0.1f, 0.01f, 0.5f);
+          k.sgdStep(b.buffer(r * w), b.buffer(r * w), r * w, 0.1f, 0.01f, 0.5f);
           return 0;
         });
     for (boolean nesterov : new boolean[] {false, true}) {
@@ -329,7 +301,7 @@ class RowKernelsTest {
                 b.buffer(r * w),
                 b.buffer(r * w),
                 b.buffer(r * w),
-                (long) r * w,
+                r * w,
                 0.1f,
                 0.9f,
                 nesterov,
@@ -347,7 +319,7 @@ class RowKernelsTest {
               b.buffer(r * w),
               b.positive(r * w),
               b.buffer(r * w),
-              (long) r * w,
+              r * w,
               0.9f,
               0.99f,
               1e-8f,
@@ -495,9 +467,9 @@ class RowKernelsTest {
               rows,
               width,
               false);
-          fast.add(out + 2 * part, out, in, (long) rows * width);
+          fast.add(out + 2 * part, out, in, rows * width);
           fast.causalSoftmax(out + 2 * part, width, rows, width, 90, 0.7f);
-          fast.add(out + 3 * part, out, in, (long) rows * width);
+          fast.add(out + 3 * part, out, in, rows * width);
           fast.crossEntropyBackward(out + 3 * part, targets, rows, width, 0.3f);
           float[] now = Numbers.read(out, 4 * rows * width);
           if (first == null) {

@@ -147,7 +147,8 @@ class TiledProductTest {
 
       float[] c =
           onThreads(
-              start, to -> TiledProduct.multiply(gemm, transposed, m, n, k, a, stack, add, to));
+              start,
+              to -> TiledProduct.multiply(gemm, transposed, m, n, k, a, k, stack, add, to, n));
 
       float[] expected =
           onThreads(
