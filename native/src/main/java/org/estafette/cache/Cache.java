@@ -191,14 +191,10 @@ public final class Cache {
   private Flock lock(Consumer<Notice> notices) throws IOException {
     Path file = lockFile();
     Flock soon = CacheLock.tryFor(file, PATIENCE);
+    String waiting = "waiting for another process, which has locked " + file;
     return soon != null
         ? soon
-        : CacheLock.await(
-            file,
-            () ->
-                notices.accept(
-                    Notice.of(
-                        Label.CACHE, "waiting for another process, which has locked " + file)));
+        : CacheLock.await(file, () -> notices.accept(Notice.of(Label.CACHE, waiting)));
   }
 
   /**
@@ -457,15 +453,7 @@ public final class Cache {
     Map<Measured, Listed> all = new TreeMap<>(Measured.OLDEST_FIRST);
     Stream.concat(inventory.entries(false).stream(), inventory.engines().stream())
         .flatMap(Inventory.Found::measure)
-        .forEach(m ->
-            all.put(
-                m,
-                new Listed(
-                    m.entry(),
-                    m.entry().about(),
-                    m.bytes(),
-                    Instant.ofEpochMilli(m.lastUsed()),
-                    m.isInUse(() -> mapped))));
+        .forEach(m -> all.put(m, m.listed(mapped)));
     return all;
   }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -49,6 +50,11 @@ record Measured(CacheEntry entry, List<Path> parts, List<Path> content, long byt
     } catch (IOException e) {
       return 0;
     }
+  }
+
+  Cache.Listed listed(Set<String> mapped) {
+    Instant used = Instant.ofEpochMilli(lastUsed);
+    return new Cache.Listed(entry, entry.about(), bytes, used, isInUse(() -> mapped));
   }
 
   Measured again() {

@@ -37,7 +37,6 @@ final class AdaptiveIdleStrategy {
   /** Even the smallest socket buffers hold what trickles in meanwhile. */
   private static final long TRICKLE_SLEEP_NANOS = 1_000_000;
 
-  private final boolean alwaysYield;
   private volatile @Nullable Thread sleeper;
   private long lastWork = System.nanoTime();
   private long sleep = FIRST_SLEEP_NANOS;
@@ -45,8 +44,7 @@ final class AdaptiveIdleStrategy {
   private long bytesBefore;
   private int slowPeriods;
 
-  AdaptiveIdleStrategy(ChannelConfig.Idle idle) {
-    this.alwaysYield = idle == ChannelConfig.Idle.YIELD;
+  AdaptiveIdleStrategy() {
     // Aeron's own setting would reach only the process that runs the driver.
     if (Platform.current().machine().hasCoarseTimer()) {
       HighResolutionTimer.enable();
@@ -87,7 +85,7 @@ final class AdaptiveIdleStrategy {
       return;
     }
     long silence = now - lastWork;
-    if (alwaysYield || (silence < YIELD_NANOS && !trickles())) {
+    if (silence < YIELD_NANOS && !trickles()) {
       Thread.yield();
       return;
     }

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -62,7 +62,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   private final List<PeerStream> streams = new ArrayList<>();
   private final List<FrameAssembler> assemblers = new ArrayList<>();
   private final Map<UUID, MutableLong> newestOfSalt = new HashMap<>();
-  private final CountDownLatch terminated = new CountDownLatch(1);
+  private final CompletableFuture<Boolean> terminated = new CompletableFuture<>();
 
   private @Nullable EmbeddedDriver driver;
   private @Nullable AgentInvoker driverInvoker;
@@ -84,7 +84,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     this.config = config;
     this.listener = listener;
     this.hooks = hooks;
-    this.idle = new AdaptiveIdleStrategy(config.idle());
+    this.idle = new AdaptiveIdleStrategy();
     this.clock = new SuspendAwareClock(config);
   }
 
@@ -111,19 +111,16 @@ final class ChannelAgent implements Runnable, ErrorHandler {
                 config.udpHost(), config.udpPort()),
             e);
       }
-      throw e instanceof ChannelException
-          ? e
-          : new ChannelException(
-              "channel "
-                  + config.name()
-                  + " in "
-                  + config.directory()
-                  + " cannot be opened: "
-                  + e.getMessage()
-                  + (config.driver() == ChannelConfig.Driver.ELSEWHERE
-                      ? " (expected a media driver running in that directory)"
-                      : ""),
-              e);
+      if (e instanceof ChannelException) {
+        throw e;
+      }
+      boolean elsewhere = config.driver() == ChannelConfig.Driver.ELSEWHERE;
+      String hint = elsewhere ? " (expected a media driver running in that directory)" : "";
+      throw new ChannelException(
+          Texts.format(
+              "channel %s in %s cannot be opened: %s%s",
+              config.name(), config.directory(), e.getMessage(), hint),
+          e);
     }
   }
 
@@ -219,7 +216,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
       if (refusing) {
         // The thread may have ended since the first check, and then nothing else would drain the
         // queue.
-        awaitTermination();
+        terminated.join();
         failIncoming();
       }
       idle.wake();
@@ -256,22 +253,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     closing = true;
     idle.wake();
     if (!Thread.currentThread().equals(thread)) {
-      awaitTermination();
-    }
-  }
-
-  private void awaitTermination() {
-    boolean interrupted = false;
-    while (true) {
-      try {
-        terminated.await();
-        break;
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
+      terminated.join();
     }
   }
 
@@ -305,10 +287,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
    * Runs until the channel ends; returns null if the owner closed it, otherwise why it was lost.
    */
   private @Nullable String loop() {
-    Aeron client = aeron;
-    if (client == null) {
-      throw new IllegalStateException("channel " + config.name() + " was not connected");
-    }
+    Aeron client = Objects.requireNonNull(aeron);
     while (!closing) {
       long now = System.nanoTime();
       String lost = health(client, now);
@@ -406,21 +385,15 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   }
 
   private PeerStream.Route route(Endpoint to) {
-    if (self != null && self.sharesMemoryWith(to)) {
-      return new PeerStream.Route(
-          "aeron:ipc?term-length=" + config.ipcTermLength() + "|mtu=" + config.ipcMtu(),
-          to.stream(),
-          true);
-    }
-    return new PeerStream.Route(
-        "aeron:udp?endpoint="
-            + to.udp()
-            + "|term-length="
-            + config.termTowards(to)
-            + "|mtu="
-            + config.mtuTowards(to),
-        to.stream(),
-        false);
+    boolean shared = self != null && self.sharesMemoryWith(to);
+    String channel =
+        shared
+            ? Texts.format(
+                "aeron:ipc?term-length=%d|mtu=%d", config.ipcTermLength(), config.ipcMtu())
+            : Texts.format(
+                "aeron:udp?endpoint=%s|term-length=%d|mtu=%d",
+                to.udp(), config.termTowards(to), config.mtuTowards(to));
+    return new PeerStream.Route(channel, to.stream(), shared);
   }
 
   private int send(long now) {
@@ -512,7 +485,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     } catch (RuntimeException e) {
       ChannelLog.LOG.warn("channel {} did not end cleanly", config.name(), e);
     } finally {
-      terminated.countDown();
+      terminated.complete(true);
     }
   }
 

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * @param driverTimeout time without heartbeat after which a JVM considers the driver dead
  * @param leaseTimeout how long a sender is back-pressured because no lease is available, before its
  *     frame is refused
- * @param idle how the channel's thread idles
  */
 public record ChannelConfig(
     String name,
@@ -54,8 +53,7 @@ public record ChannelConfig(
     Duration peerTimeout,
     Duration clientTimeout,
     Duration driverTimeout,
-    Duration leaseTimeout,
-    Idle idle) {
+    Duration leaseTimeout) {
   /** MTU on loopback: Aeron's maximum. */
   public static final int LOOPBACK_MTU = 65504;
 
@@ -86,13 +84,6 @@ public record ChannelConfig(
     SAME_THREAD,
     /** In this channel, on a second thread. */
     OWN_THREAD
-  }
-
-  public enum Idle {
-    /** Yields briefly, then sleeps with increasing duration; uses almost no CPU when idle. */
-    ADAPTIVE,
-    /** Always yields; uses a full core, for benchmarks. */
-    YIELD
   }
 
   /**
@@ -214,7 +205,6 @@ public record ChannelConfig(
     private Duration clientTimeout = Duration.ofSeconds(10);
     private Duration driverTimeout = Duration.ofSeconds(10);
     private Duration leaseTimeout = Duration.ofSeconds(60);
-    private Idle idle = Idle.ADAPTIVE;
 
     private Builder(String name, long run) {
       this.name = name;
@@ -299,11 +289,6 @@ public record ChannelConfig(
       return this;
     }
 
-    public Builder idle(Idle value) {
-      idle = value;
-      return this;
-    }
-
     /**
      * Builds the configuration.
      *
@@ -329,8 +314,7 @@ public record ChannelConfig(
           peerTimeout,
           clientTimeout,
           driverTimeout,
-          leaseTimeout,
-          idle);
+          leaseTimeout);
     }
   }
 }

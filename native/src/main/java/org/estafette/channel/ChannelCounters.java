@@ -1,9 +1,10 @@
 package org.estafette.channel;
 
-import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The mutable counters behind {@link ChannelStats}. */
 final class ChannelCounters {
@@ -41,20 +42,6 @@ final class ChannelCounters {
   }
 
   ChannelStats snapshot() {
-    Map<SendOutcome, Long> unsentNow = new EnumMap<>(SendOutcome.class);
-    for (SendOutcome outcome : SendOutcome.values()) {
-      long n = unsent.get(outcome.ordinal());
-      if (n > 0) {
-        unsentNow.put(outcome, n);
-      }
-    }
-    Map<DropReason, Long> refusedNow = new EnumMap<>(DropReason.class);
-    for (DropReason reason : DropReason.values()) {
-      long n = refused.get(reason.ordinal());
-      if (n > 0) {
-        refusedNow.put(reason, n);
-      }
-    }
     return new ChannelStats(
         framesSent.sum(),
         bytesSent.sum(),
@@ -66,7 +53,13 @@ final class ChannelCounters {
         linksOpened.sum(),
         linksLost.sum(),
         sessionsOpened.sum(),
-        unsentNow,
-        refusedNow);
+        occurred(SendOutcome.values(), unsent),
+        occurred(DropReason.values(), refused));
+  }
+
+  private static <E extends Enum<E>> Map<E, Long> occurred(E[] all, AtomicLongArray counts) {
+    return Stream.of(all)
+        .filter(each -> counts.get(each.ordinal()) > 0)
+        .collect(Collectors.toMap(each -> each, each -> counts.get(each.ordinal())));
   }
 }

@@ -34,7 +34,7 @@ final class DirectoryLock implements AutoCloseable {
    * @throws ChannelException if another driver holds the lock
    */
   static synchronized DirectoryLock acquire(Path directory) {
-    Path file = directory.resolveSibling(directory.getFileName() + ".lock");
+    Path file = fileOf(directory);
     try {
       while (true) {
         FileChannel channel =
@@ -64,7 +64,7 @@ final class DirectoryLock implements AutoCloseable {
    * process has locked: closing another descriptor of the file would release that lock.
    */
   static synchronized boolean isFree(Path directory) throws IOException {
-    Path file = directory.resolveSibling(directory.getFileName() + ".lock");
+    Path file = fileOf(directory);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
         FileLock lock = tryLock(channel)) {
       return lock != null;
@@ -83,6 +83,10 @@ final class DirectoryLock implements AutoCloseable {
     channel.truncate(0);
     channel.write(ByteBuffer.allocate(1), length - 1);
     return length;
+  }
+
+  static Path fileOf(Path directory) {
+    return directory.resolveSibling(directory.getFileName() + ".lock");
   }
 
   private static long sizeOf(Path file) throws IOException {
@@ -104,19 +108,15 @@ final class DirectoryLock implements AutoCloseable {
   @Override
   public void close() {
     synchronized (DirectoryLock.class) {
-      release();
-    }
-  }
-
-  private void release() {
-    try {
-      // Where mapped files have kept the directory, the lock file lets a later sweep find it.
-      if (Platform.current().files().replacesOpenFiles(directory) || !Files.exists(directory)) {
-        Files.deleteIfExists(file);
+      try {
+        // Where mapped files have kept the directory, the lock file lets a later sweep find it.
+        if (Platform.current().files().replacesOpenFiles(directory) || !Files.exists(directory)) {
+          Files.deleteIfExists(file);
+        }
+        channel.close();
+      } catch (IOException e) {
+        throw new ChannelException(file + " cannot be unlocked: " + e.getMessage(), e);
       }
-      channel.close();
-    } catch (IOException e) {
-      throw new ChannelException(file + " cannot be unlocked: " + e.getMessage(), e);
     }
   }
 }

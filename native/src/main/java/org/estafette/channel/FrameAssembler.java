@@ -4,6 +4,7 @@ import io.aeron.Image;
 import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.estafette.memory.Lease;
@@ -320,14 +321,12 @@ final class FrameAssembler implements ControlledFragmentHandler {
       state = State.IDLE;
       return;
     }
-    FrameHeader complete = header;
+    FrameHeader complete = Objects.requireNonNull(header);
     Lease lease = payload == null ? null : payload.lease();
     header = null;
     payload = null;
     state = State.IDLE;
-    if (complete == null) {
-      throw new IllegalStateException("a complete frame without header");
-    }
+
     try {
       listener.measured(complete, payloadBytes, now - beganAt);
       listener.received(

@@ -1,7 +1,6 @@
 package org.estafette.channel;
 
 import java.util.concurrent.atomic.AtomicInteger;
-import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /** A frame being sent, and its progress. */
@@ -62,8 +61,7 @@ final class OutgoingFrame {
     }
     finished = true;
     if (payload != null) {
-      Lease lease = payload.lease();
-      lease.close();
+      payload.lease().close();
     }
     if (queued != null) {
       queued.decrementAndGet();

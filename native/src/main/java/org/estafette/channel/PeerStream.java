@@ -86,22 +86,16 @@ final class PeerStream {
     if (failure != null) {
       return 0;
     }
-    ExclusivePublication stream = publication;
-    if (stream == null) {
-      stream = open();
-      if (stream == null) {
-        whileUnconnected(now);
-        return 0;
-      }
-      publication = stream;
+    if (publication == null) {
+      publication = open();
     }
-    if (stream.isConnected()) {
-      everConnected = true;
-      unconnectedSince = now;
-    } else {
+    ExclusivePublication stream = publication;
+    if (stream == null || !stream.isConnected()) {
       whileUnconnected(now);
       return 0;
     }
+    everConnected = true;
+    unconnectedSince = now;
     int sent = 0;
     while (sent < SLICE) {
       OutgoingFrame frame = waiting.peek();
@@ -185,12 +179,11 @@ final class PeerStream {
     } else if (result == Publication.ADMIN_ACTION) {
       counters.adminActions.increment();
     } else if (result == Publication.MAX_POSITION_EXCEEDED || result == Publication.CLOSED) {
-      fail(
-          SendOutcome.PEER_LOST,
-          "stream "
-              + route.channel()
-              + (result == Publication.CLOSED ? " closed" : " reached its maximum position ")
-              + (result == Publication.CLOSED ? "" : stream.position()));
+      String why =
+          result == Publication.CLOSED
+              ? " closed"
+              : " reached its maximum position " + stream.position();
+      fail(SendOutcome.PEER_LOST, "stream " + route.channel() + why);
     }
     // NOT_CONNECTED is handled in the next duty cycle, through isConnected().
   }

@@ -47,9 +47,8 @@ final class RingReader implements AutoCloseable {
   }
 
   void consumed(long streamPosition) {
-    RingFile ring = file;
-    if (ring != null) {
-      ring.consumed(streamPosition);
+    if (file != null) {
+      file.consumed(streamPosition);
     }
   }
 

@@ -25,12 +25,8 @@ public record ShmCheck(Path place, long freeBytes, long neededBytes) {
   /** Checks the file system that contains, or will contain, {@code directory}. */
   public static ShmCheck of(Path directory, long neededBytes) {
     Path place = directory.toAbsolutePath();
-    while (!Files.isDirectory(place)) {
-      Path parent = place.getParent();
-      if (parent == null) {
-        break;
-      }
-      place = parent;
+    while (!Files.isDirectory(place) && place.getParent() != null) {
+      place = place.getParent();
     }
     try {
       return new ShmCheck(place, Files.getFileStore(place).getUsableSpace(), neededBytes);

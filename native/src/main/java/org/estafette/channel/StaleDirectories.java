@@ -34,7 +34,7 @@ public final class StaleDirectories {
     try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, ours + "*")) {
       for (Path entry : all) {
         Path directory = directory(entry);
-        if (entry.equals(directory) ? stale(directory) : orphan(entry, directory)) {
+        if (isStale(entry, directory)) {
           stale.add(directory);
         }
       }
@@ -51,42 +51,29 @@ public final class StaleDirectories {
         : entry;
   }
 
-  private static Path lock(Path directory) {
-    return directory.resolveSibling(directory.getFileName() + LOCK);
-  }
-
-  private static boolean stale(Path directory) throws IOException {
-    return Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
-        && owned(directory)
-        && oldEnough(directory)
-        && !heldHere(directory)
-        && DirectoryLock.isFree(directory);
-  }
-
   /**
-   * A lock file without its directory: the driver was killed before creating or after deleting it.
+   * A lock file counts only without its directory: then the driver was killed before creating or
+   * after deleting that.
+   *
+   * @param entry the directory or its lock file
    */
-  private static boolean orphan(Path lock, Path directory) throws IOException {
-    return !Files.exists(directory)
-        && owned(lock)
-        && oldEnough(lock)
+  private static boolean isStale(Path entry, Path directory) throws IOException {
+    boolean left =
+        entry.equals(directory)
+            ? Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+            : !Files.exists(directory);
+    return left
+        && Platform.current().ownerOnly().isOwn(entry)
+        && System.currentTimeMillis() - Files.getLastModifiedTime(entry).toMillis()
+            > MIN_AGE.toMillis()
         && !heldHere(directory)
         && DirectoryLock.isFree(directory);
-  }
-
-  private static boolean owned(Path path) throws IOException {
-    return Platform.current().ownerOnly().isOwn(path);
-  }
-
-  private static boolean oldEnough(Path path) throws IOException {
-    long age = System.currentTimeMillis() - Files.getLastModifiedTime(path).toMillis();
-    return age > MIN_AGE.toMillis();
   }
 
   /** Whether this process holds the lock. {@link DirectoryLock#isFree} must not be called then. */
   private static boolean heldHere(Path directory) throws IOException {
     try {
-      return Files.size(lock(directory)) == ProcessHandle.current().pid();
+      return Files.size(DirectoryLock.fileOf(directory)) == ProcessHandle.current().pid();
     } catch (NoSuchFileException e) {
       return false;
     }

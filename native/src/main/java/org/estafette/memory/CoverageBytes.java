@@ -3,6 +3,7 @@ package org.estafette.memory;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
@@ -57,9 +58,7 @@ public final class CoverageBytes {
                     + " to each other",
                 coverage, MAX_RANGES, MAX_BYTES));
       }
-      byte[] written = new byte[bytes.position()];
-      bytes.get(0, written);
-      return written;
+      return Arrays.copyOf(bytes.array(), bytes.position());
     }
   }
 

@@ -127,7 +127,7 @@ public final class Float32Vector implements FlatVector {
   @Override
   public void copyFrom(FlatVector source) {
     if (source.length() != length) {
-      throw wrongLength("source", source);
+      throw Operands.wrongLength("source", source, length);
     }
     switch (source) {
       case Float32Vector f -> ParallelCopy.bytes(f.segment, 0, segment, 0, segment.byteSize());
@@ -270,12 +270,8 @@ public final class Float32Vector implements FlatVector {
       throw Operands.wrongPrecision(name, other, precision());
     }
     if (that.length != length) {
-      throw wrongLength(name, other);
+      throw Operands.wrongLength(name, other, length);
     }
     return that;
-  }
-
-  private IllegalArgumentException wrongLength(String name, FlatVector other) {
-    return Operands.wrongLength(name, other, length);
   }
 }

@@ -117,9 +117,7 @@ public final class Float64Vector implements FlatVector {
   public void weightedSum(FlatVector[] xs, double[] weights, int count) {
     Operands.checkCount(count, xs.length, "xs");
     Operands.checkCount(count, weights.length, "weights");
-    for (int j = 0; j < count; j++) {
-      like("xs", xs[j]);
-    }
+    checkLike("xs", xs, count);
     for (int i = 0; i < array.length; i++) {
       double sum = 0;
       for (int j = 0; j < count; j++) {
@@ -133,9 +131,7 @@ public final class Float64Vector implements FlatVector {
   public void trimmedMean(FlatVector[] xs, int count, int trim) {
     Operands.checkCount(count, xs.length, "xs");
     Operands.checkTrim(count, trim);
-    for (int j = 0; j < count; j++) {
-      like("xs", xs[j]);
-    }
+    checkLike("xs", xs, count);
     if (sortBuffer.length != count) {
       sortBuffer = new double[count];
     }
@@ -156,9 +152,7 @@ public final class Float64Vector implements FlatVector {
   public void gram(FlatVector[] xs, int count, double[] into) {
     Operands.checkCount(count, xs.length, "xs");
     Operands.checkCount(count * count, into.length, "into");
-    for (int j = 0; j < count; j++) {
-      like("xs", xs[j]);
-    }
+    checkLike("xs", xs, count);
     for (int i = 0; i < count; i++) {
       for (int j = i; j < count; j++) {
         into[i * count + j] = xs[i].dot(xs[j]);
@@ -207,9 +201,7 @@ public final class Float64Vector implements FlatVector {
     Operands.checkSteps(momentum, buffer, pushes, steps, count);
     double[] m = momentum == null ? array : like("momentum", momentum);
     double[] b = buffer == null ? array : like("buffer", buffer);
-    for (int j = 0; j < count; j++) {
-      like("pushes", pushes[j]);
-    }
+    checkLike("pushes", pushes, count);
     for (int j = 0; j < count; j++) {
       linearStep(m, b, ((Float64Vector) pushes[j]).array, steps[j]);
     }
@@ -268,6 +260,12 @@ public final class Float64Vector implements FlatVector {
   @Override
   public String toString() {
     return Operands.describe(this);
+  }
+
+  private void checkLike(String name, FlatVector[] others, int count) {
+    for (int j = 0; j < count; j++) {
+      like(name, others[j]);
+    }
   }
 
   private double[] like(String name, FlatVector other) {

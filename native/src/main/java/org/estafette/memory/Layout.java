@@ -1,6 +1,7 @@
 package org.estafette.memory;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -131,13 +132,9 @@ public final class Layout {
 
     /** Appends a tensor. */
     public Builder add(String name, int... shape) {
-      List<Integer> sizes = new ArrayList<>(shape.length);
-      for (int s : shape) {
-        sizes.add(s);
-      }
-      TensorSpec spec = new TensorSpec(name, sizes, end);
+      TensorSpec spec = new TensorSpec(name, Arrays.stream(shape).boxed().toList(), end);
       tensors.add(spec);
-      end = align(Math.addExact(end, spec.size()));
+      end = Math.ceilDiv(Math.addExact(end, spec.size()), ALIGNMENT) * ALIGNMENT;
       return this;
     }
 
@@ -182,10 +179,6 @@ public final class Layout {
               .map(t -> new HiddenWeights(t, 1))
               .toList();
       return matrices.size() < 3 ? List.of() : matrices.subList(1, matrices.size() - 1);
-    }
-
-    private static long align(long n) {
-      return (n + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
   }
 }

@@ -1,9 +1,8 @@
 package org.estafette.memory;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.estafette.notice.Require;
 import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
@@ -185,15 +184,7 @@ public final class VectorPool {
 
   @Override
   public String toString() {
-    return "VectorPool["
-        + name
-        + ", "
-        + precision
-        + "×"
-        + length
-        + ", leased "
-        + outstanding()
-        + "]";
+    return Texts.format("VectorPool[%s, %s×%d, leased %d]", name, precision, length, outstanding());
   }
 
   /**
@@ -201,20 +192,12 @@ public final class VectorPool {
    * holder of the vector.
    */
   private static final class PooledLease implements Lease {
-    private static final VarHandle HOLDERS;
-
-    static {
-      try {
-        HOLDERS = MethodHandles.lookup().findVarHandle(PooledLease.class, "holders", int.class);
-      } catch (ReflectiveOperationException e) {
-        throw new ExceptionInInitializerError(e);
-      }
-    }
+    private static final AtomicIntegerFieldUpdater<PooledLease> HOLDERS =
+        AtomicIntegerFieldUpdater.newUpdater(PooledLease.class, "holders");
 
     private final VectorPool pool;
     private final FlatVector vector;
 
-    @SuppressWarnings("UnusedVariable") // accessed through HOLDERS
     private volatile int holders = 1;
 
     PooledLease(VectorPool pool, FlatVector vector) {
@@ -232,15 +215,10 @@ public final class VectorPool {
 
     @Override
     public Lease retain() {
-      while (true) {
-        int seen = holders;
-        if (seen == 0) {
-          throw closed("retain()");
-        }
-        if (HOLDERS.compareAndSet(this, seen, seen + 1)) {
-          return this;
-        }
+      if (HOLDERS.getAndUpdate(this, n -> n == 0 ? 0 : n + 1) == 0) {
+        throw closed("retain()");
       }
+      return this;
     }
 
     @Override
@@ -250,17 +228,12 @@ public final class VectorPool {
 
     @Override
     public void close() {
-      while (true) {
-        int seen = holders;
-        if (seen == 0) {
-          throw closed("close()");
-        }
-        if (HOLDERS.compareAndSet(this, seen, seen - 1)) {
-          if (seen == 1) {
-            pool.release(this, vector);
-          }
-          return;
-        }
+      int seen = HOLDERS.getAndUpdate(this, n -> Math.max(0, n - 1));
+      if (seen == 0) {
+        throw closed("close()");
+      }
+      if (seen == 1) {
+        pool.release(this, vector);
       }
     }
 

@@ -10,19 +10,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Names of files that travel between platforms. */
-public final class FileNames {
+public record FileNames(Platform platform) {
   /** A colon would also lead to another drive, and the reserved names to devices. */
   private static final Pattern NOT_ON_WINDOWS =
       Pattern.compile(
           ".*[<>:\"|?*\\\\].*|.*[. ]|(CON|PRN|AUX|NUL|CONIN\\$|CONOUT\\$|(COM|LPT)[0-9¹²³])"
               + " *(\\..*)?",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
-
-  private final Platform platform;
-
-  FileNames(Platform platform) {
-    this.platform = platform;
-  }
 
   /** A relative path with slashes, which means the same on every platform. */
   public String withSlashes(Path path) {

@@ -18,25 +18,13 @@ import java.util.stream.Stream;
  * Finds the GPUs of NVIDIA, AMD, Intel and Apple, without opening them. Apart from a Mac, a machine
  * without such a driver starts no program for it.
  */
-public final class GpuFinder {
+public record GpuFinder(Platform platform, Tools tools, Path root, Duration timeout) {
   /** A driver that was idle takes some seconds for each card. */
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private static final String AMD_LIBRARY = "atiadlxx.dll";
   private static final String DISPLAY_ADAPTERS =
       "HKLM\\SYSTEM\\CurrentControlSet\\Control\\Class\\{4d36e968-e325-11ce-bfc1-08002be10318}";
-
-  private final Platform platform;
-  private final Tools tools;
-  private final Path root;
-  private final Duration timeout;
-
-  GpuFinder(Platform platform, Tools tools, Path root, Duration timeout) {
-    this.platform = platform;
-    this.tools = tools;
-    this.root = root;
-    this.timeout = timeout;
-  }
 
   /** NVIDIA's come first. An empty {@code CUDA_VISIBLE_DEVICES} hides them, and AMD's too. */
   public List<Gpu> all() {

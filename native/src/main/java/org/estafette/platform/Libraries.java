@@ -10,7 +10,7 @@ import java.util.Optional;
  * The native libraries that Estafette itself loads from jars on one platform. A release keeps these
  * files; ND4J, Snappy, LZ4 and Zstandard find their own.
  */
-public final class Libraries {
+public record Libraries(Platform platform) {
   /** A library that comes in a jar. */
   public enum Bundled {
     ONE_DNN,
@@ -45,12 +45,6 @@ public final class Libraries {
    * imports to the copy that came first.
    */
   private static final String VISUAL_C = "org/bytedeco/javacpp/windows-x86_64/";
-
-  private final Platform platform;
-
-  Libraries(Platform platform) {
-    this.platform = platform;
-  }
 
   /** The Maven classifier of JavaCPP's and ND4J's jars, and the folder of the libraries in them. */
   public String classifier() {

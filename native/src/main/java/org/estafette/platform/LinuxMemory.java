@@ -6,18 +6,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Main memory on Linux, within the limit of the container if there is one. */
-final class LinuxMemory implements MainMemory {
+/**
+ * Main memory on Linux, within the limit of the container if there is one.
+ *
+ * @param root contains {@code proc} and {@code sys}
+ */
+record LinuxMemory(Path root) implements MainMemory {
   private static final String STATUS = "proc/self/status";
-
-  private final Path root;
-
-  /**
-   * @param root contains {@code proc} and {@code sys}
-   */
-  LinuxMemory(Path root) {
-    this.root = root;
-  }
 
   @Override
   public long available() {

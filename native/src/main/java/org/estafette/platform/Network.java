@@ -6,7 +6,6 @@ import java.net.NetworkInterface;
 import java.net.SocketOption;
 import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -199,26 +197,5 @@ public final class Network {
 
   private static Stream<String[]> fields(List<String> lines) {
     return lines.stream().map(line -> line.strip().split("\\s+"));
-  }
-
-  /** What a command prints, which must fit into a pipe; nothing if it fails or hangs. */
-  static List<String> outputOf(List<String> command) {
-    try {
-      Process process =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      try {
-        if (process.waitFor(2, TimeUnit.SECONDS)) {
-          byte[] output = process.getInputStream().readAllBytes();
-          return new String(output, StandardCharsets.ISO_8859_1).lines().toList();
-        }
-      } finally {
-        process.destroy();
-      }
-    } catch (IOException e) {
-      return List.of();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return List.of();
   }
 }

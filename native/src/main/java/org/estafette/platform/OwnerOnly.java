@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Files and folders that only their owner may use: by POSIX permissions where a path's file system
  * has them, and otherwise by an access control list.
  */
-public final class OwnerOnly {
+public record OwnerOnly(Platform platform) {
   private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
   private static final Set<PosixFilePermission> FOLDER =
       PosixFilePermissions.fromString("rwx------");
@@ -31,12 +31,6 @@ public final class OwnerOnly {
 
   /** The permissions of the group and of everybody else, as bits. */
   private static final int OF_OTHERS = 0b111_111;
-
-  private final Platform platform;
-
-  OwnerOnly(Platform platform) {
-    this.platform = platform;
-  }
 
   private static boolean posix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");

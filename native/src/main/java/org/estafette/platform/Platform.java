@@ -2,6 +2,7 @@ package org.estafette.platform;
 
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -84,7 +85,10 @@ public record Platform(Os os, Cpu cpu) {
 
   /** Interfaces, routes and the limits of sockets. */
   public Network network() {
-    return new Network(this, Path.of("/"), Network::outputOf);
+    return new Network(
+        this,
+        Path.of("/"),
+        command -> PlatformProcesses.outputOf(new ProcessBuilder(command), Duration.ofSeconds(2)));
   }
 
   /** The terminal of this process. */

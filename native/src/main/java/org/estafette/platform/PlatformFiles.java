@@ -25,15 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Windows neither replaces nor deletes a file that is open or mapped, and virus scanners open every
  * new file for a moment, so there these operations are repeated for about a second.
  */
-public final class PlatformFiles {
+public record PlatformFiles(Platform platform) {
   private static final long LONGEST_PAUSE_MILLIS = 512;
   private static final long COLLECT_AT_MILLIS = 64;
-
-  private final Platform platform;
-
-  PlatformFiles(Platform platform) {
-    this.platform = platform;
-  }
 
   private static boolean onWindows(Path path) {
     return path.getFileSystem().getSeparator().equals("\\");

@@ -3,8 +3,10 @@ package org.estafette.platform;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -127,6 +129,26 @@ public final class PlatformProcesses {
       }
     }
     process.destroy();
+  }
+
+  /** What a command prints, which must fit into a pipe; nothing if it fails or hangs. */
+  static List<String> outputOf(ProcessBuilder command, Duration patience) {
+    try {
+      Process process = command.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+      try {
+        if (process.waitFor(patience)) {
+          byte[] output = process.getInputStream().readAllBytes();
+          return new String(output, StandardCharsets.ISO_8859_1).lines().toList();
+        }
+      } finally {
+        process.destroy();
+      }
+    } catch (IOException e) {
+      return List.of();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return List.of();
   }
 
   /** Kills a process and its descendants. */

@@ -5,11 +5,9 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.io.Console;
 import java.io.File;
-import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /** The terminal of this process. */
 public final class Terminal {
@@ -86,26 +84,8 @@ public final class Terminal {
   }
 
   private static int sttyColumns() {
-    try {
-      Process stty =
-          new ProcessBuilder("stty", "size")
-              .redirectInput(TTY)
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      try {
-        if (stty.waitFor(500, TimeUnit.MILLISECONDS)) {
-          return columns(
-              new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
-        }
-      } finally {
-        stty.destroy();
-      }
-    } catch (IOException e) {
-      return DEFAULT_COLUMNS;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return DEFAULT_COLUMNS;
+    ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(TTY);
+    return columns(String.join("\n", PlatformProcesses.outputOf(stty, Duration.ofMillis(500))));
   }
 
   /** Parses "rows columns". */

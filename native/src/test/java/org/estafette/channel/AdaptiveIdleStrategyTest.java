@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 final class AdaptiveIdleStrategyTest {
-  private final AdaptiveIdleStrategy idle =
-      new AdaptiveIdleStrategy(ChannelConfig.Idle.values()[0]);
+  private final AdaptiveIdleStrategy idle = new AdaptiveIdleStrategy();
   private long now = System.nanoTime();
   private long bytes;
 
