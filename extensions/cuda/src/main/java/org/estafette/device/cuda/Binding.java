@@ -1,7 +1,6 @@
 package org.estafette.device.cuda;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
@@ -109,12 +108,5 @@ final class Binding {
   /** Allocates a zeroed output parameter. */
   static MemorySegment slot(Arena arena) {
     return arena.allocate(JAVA_LONG);
-  }
-
-  /** Copies {@code bytes} and appends a NUL. */
-  static MemorySegment chars(Arena arena, byte[] bytes) {
-    MemorySegment s = arena.allocate(bytes.length + 1L, 8);
-    MemorySegment.copy(bytes, 0, s, JAVA_BYTE, 0, bytes.length);
-    return s;
   }
 }

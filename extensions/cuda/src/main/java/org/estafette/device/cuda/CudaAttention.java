@@ -21,13 +21,9 @@ record CudaAttention(GpuContext gpu) {
   /** Rows per block in bfloat16, 32 per warp; halved for the keys of wide heads. */
   private static final int HALF_TILE = 128;
 
-  /** One element per row and head. */
+  /** One element per row and head. The working space of the gradient is as large. */
   static long kept(AttentionShape s) {
     return (long) s.rows() * s.heads();
-  }
-
-  static long scratch(AttentionShape s) {
-    return kept(s);
   }
 
   /** Elements of queries, keys and values. */
@@ -86,10 +82,6 @@ record CudaAttention(GpuContext gpu) {
     return 2 * (rows + 4 * step) * (width + 8);
   }
 
-  private static int tiles(AttentionShape s, int tile) {
-    return (s.tokens() + tile - 1) / tile;
-  }
-
   private static final String[] FORWARD_F = names("attention_f");
   private static final String[] FORWARD_B = names("attention_b");
   private static final String[] KEYS_F = names("attention_keys_f");
@@ -101,10 +93,6 @@ record CudaAttention(GpuContext gpu) {
     return new String[] {stem + 32, stem + 64, stem + 96, stem + 128, stem + 256};
   }
 
-  private static String kernel(String[] names, AttentionShape s) {
-    return names[Math.min(kernelWidth(s.headWidth()) / 32, names.length) - 1];
-  }
-
   void forward(DeviceVector out, DeviceVector kept, DeviceVector qkv, AttentionShape s) {
     check(s);
     long n = (long) s.rows() * s.width();
@@ -113,35 +101,13 @@ record CudaAttention(GpuContext gpu) {
     long to = gpu.output(useBfloat16, "out", out, n);
     long lse = gpu.floatOutput("kept", kept, kept(s));
     int w = kernelWidth(s.headWidth());
-    ThreadStream stream =
-        gpu.threadStream().with(to).and(lse).and(x).and(s.tokens()).and(s.heads());
-    if (useBfloat16) {
-      stream
-          .and(scale(s))
-          .and(s.keyHeads())
-          .and(s.window())
-          .run(
-              kernel(FORWARD_B, s),
-              tiles(s, HALF_TILE),
-              s.heads(),
-              s.sequences(),
-              HALF_THREADS,
-              shared(w, HALF_TILE, w <= 64 ? 64 : 32));
-    } else {
-      int tile = floatTile(s);
-      stream
-          .and(s.headWidth())
-          .and(scale(s))
-          .and(s.keyHeads())
-          .and(s.window())
-          .run(
-              kernel(FORWARD_F, s),
-              tiles(s, tile),
-              s.heads(),
-              s.sequences(),
-              FLOAT_THREADS_PER_ROW * tile,
-              4 * (3 * tile * (w + 1) + tile * (tile + 1)));
-    }
+    ThreadStream stream = gpu.threadStream().with(to, lse, x);
+    int tile = useBfloat16 ? HALF_TILE : floatTile(s);
+    int shared =
+        useBfloat16
+            ? shared(w, tile, w <= 64 ? 64 : 32)
+            : 4 * (3 * tile * (w + 1) + tile * (tile + 1));
+    launch(stream, useBfloat16, useBfloat16 ? FORWARD_B : FORWARD_F, s, s.heads(), tile, shared);
     gpu.wrote(useBfloat16, out, n);
     gpu.wroteFloat(kept, kept(s));
   }
@@ -161,28 +127,17 @@ record CudaAttention(GpuContext gpu) {
     long o = gpu.input(useBfloat16, "out", out, n);
     long x = gpu.input(useBfloat16, "qkv", qkv, inputs(s));
     long lse = gpu.floatInput("kept", kept, kept(s));
-    long delta = gpu.floatOutput("scratch", scratch, scratch(s));
+    long delta = gpu.floatOutput("scratch", scratch, kept(s));
     long to = gpu.output(useBfloat16, "dQkv", dQkv, inputs(s));
-    ThreadStream stream = gpu.threadStream();
-    long warps = (kept(s) + 7) / 8;
-    stream
-        .with(delta)
-        .and(d)
-        .and(o)
-        .and(s.rows())
-        .and(s.tokens())
-        .and(s.heads())
+    int blocks = (int) Math.clamp((kept(s) + 7) / 8, 1, 16L * gpu.multiprocessors);
+    gpu.threadStream()
+        .with(delta, d, o)
+        .and(s.rows(), s.tokens(), s.heads())
         .and(s.headWidth())
-        .run(
-            useBfloat16 ? "attention_dots_b" : "attention_dots_f",
-            (int) Math.clamp(warps, 1, 16L * gpu.multiprocessors),
-            1,
-            1,
-            256,
-            0);
+        .run(useBfloat16 ? "attention_dots_b" : "attention_dots_f", blocks, 1, 1, 256, 0);
     backward(useBfloat16, true, to, d, lse, delta, x, s);
     backward(useBfloat16, false, to, d, lse, delta, x, s);
-    gpu.wroteFloat(scratch, scratch(s));
+    gpu.wroteFloat(scratch, kept(s));
     gpu.wrote(useBfloat16, dQkv, inputs(s));
   }
 
@@ -196,46 +151,38 @@ record CudaAttention(GpuContext gpu) {
       long x,
       AttentionShape s) {
     int w = kernelWidth(s.headWidth());
-    ThreadStream stream =
-        gpu.threadStream()
-            .with(to)
-            .and(d)
-            .and(lse)
-            .and(delta)
-            .and(x)
-            .and(s.tokens())
-            .and(s.heads());
+    int heads = keys ? s.keyHeads() : s.heads();
+    ThreadStream stream = gpu.threadStream().with(to, d, lse, delta).and(x);
     if (useBfloat16) {
       int tile = keys && w > 64 ? HALF_TILE / 2 : HALF_TILE;
       int step = keys ? (w <= 64 ? 16 : 32) : w <= 96 ? 32 : 16;
       // The keys' kernel also loads two statistics per query.
       int statistics = keys ? 2 * 2 * Float.BYTES * step : 0;
-      stream
-          .and(scale(s))
-          .and(s.keyHeads())
-          .and(s.window())
-          .run(
-              kernel(keys ? KEYS_B : QUERIES_B, s),
-              tiles(s, tile),
-              keys ? s.keyHeads() : s.heads(),
-              s.sequences(),
-              HALF_THREADS,
-              shared(w, 2 * tile, step) + statistics);
+      int shared = shared(w, 2 * tile, step) + statistics;
+      launch(stream, true, keys ? KEYS_B : QUERIES_B, s, heads, tile, shared);
     } else {
       int tile = floatTile(s);
-      int square = tile * (tile + 1);
-      stream
-          .and(s.headWidth())
-          .and(scale(s))
-          .and(s.keyHeads())
-          .and(s.window())
-          .run(
-              kernel(keys ? KEYS_F : QUERIES_F, s),
-              tiles(s, tile),
-              keys ? s.keyHeads() : s.heads(),
-              s.sequences(),
-              FLOAT_THREADS_PER_ROW * tile,
-              4 * (4 * tile * (w + 1) + (keys ? 2 : 1) * square));
+      int shared = 4 * (4 * tile * (w + 1) + (keys ? 2 : 1) * tile * (tile + 1));
+      launch(stream, false, keys ? KEYS_F : QUERIES_F, s, heads, tile, shared);
     }
+  }
+
+  /** Appends the shape, with which the parameters of all tiled kernels end, and launches one. */
+  private static void launch(
+      ThreadStream stream,
+      boolean useBfloat16,
+      String[] names,
+      AttentionShape s,
+      int heads,
+      int tile,
+      int shared) {
+    stream.and(s.tokens(), s.heads());
+    if (!useBfloat16) {
+      stream.and(s.headWidth());
+    }
+    stream.and(scale(s)).and(s.keyHeads(), s.window());
+    String kernel = names[Math.min(kernelWidth(s.headWidth()) / 32, names.length) - 1];
+    int threads = useBfloat16 ? HALF_THREADS : FLOAT_THREADS_PER_ROW * tile;
+    stream.run(kernel, Math.ceilDiv(s.tokens(), tile), heads, s.sequences(), threads, shared);
   }
 }

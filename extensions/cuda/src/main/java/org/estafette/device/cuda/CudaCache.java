@@ -56,9 +56,8 @@ final class CudaCache {
    * @return whether the entry was stored
    */
   boolean put(String entry, byte[] content) {
-    byte[] all = new byte[CHECKSUM + content.length];
-    System.arraycopy(checksum(content), 0, all, 0, CHECKSUM);
-    System.arraycopy(content, 0, all, CHECKSUM, content.length);
+    byte[] all =
+        ByteBuffer.allocate(CHECKSUM + content.length).put(checksum(content)).put(content).array();
     try {
       CacheFiles.write(folder.resolve(entry), part -> Files.write(part, all));
       return true;

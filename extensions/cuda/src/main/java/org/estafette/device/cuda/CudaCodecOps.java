@@ -56,9 +56,7 @@ final class CudaCodecOps implements CodecOps {
       piece.upload(from + done, n);
       piece
           .launch()
-          .and(n)
-          .and(bits)
-          .and(every)
+          .and(n, bits, every)
           .and(firstHere)
           .run(bits <= 2 ? "encode_bins" : "encode_grid", Math.ceilDiv(n, BLOCK), 1, 1, WARP, 0);
       piece.stream.staging.download(piece.output, MemorySegment.ofAddress(at).reinterpret(bytes));
@@ -92,9 +90,7 @@ final class CudaCodecOps implements CodecOps {
       piece.upload(from + done, n);
       piece
           .launch()
-          .and(n)
-          .and(chunk)
-          .and(most)
+          .and(n, chunk, most)
           .and(top.most(n - (chunks - 1) * chunk))
           .run("choose_largest", chunks, 1, 1, WARP, 0);
       piece.stream.staging.download(piece.output, table);

@@ -28,10 +28,6 @@ final class CudaDecoderOps implements DecoderOps {
     return stem + (mixed ? "_b" : "_f");
   }
 
-  private long aligned(long address) {
-    return GpuContext.wideAddress(mixed, address);
-  }
-
   /** Number of blocks if each warp processes one of {@code count} rows at a time. */
   private int blocks(long count, int warps, int perMultiprocessor) {
     return Math.clamp((count + warps - 1) / warps, 1, perMultiprocessor * gpu.multiprocessors);
@@ -50,14 +46,7 @@ final class CudaDecoderOps implements DecoderOps {
     long from = gpu.floatInput("table", table, table.length());
     long to = gpu.floatOutput("out", out, n);
     boolean wide = width % 4 == 0 && GpuContext.wide(from, to);
-    gpu.threadStream()
-        .with(to)
-        .and(which)
-        .and(from)
-        .and(n)
-        .and(width)
-        .and(wide)
-        .runOver("lookup", n, wide);
+    gpu.threadStream().with(to, which, from, n).and(width).and(wide).runOver("lookup", n, wide);
     gpu.wroteFloat(out, n);
   }
 
@@ -110,16 +99,13 @@ final class CudaDecoderOps implements DecoderOps {
     long to = gpu.output(mixed, "out", out, n);
     long total = sum == null ? 0 : gpu.floatOutput("sum", sum, n);
     long scale = gpu.floatOutput("rstd", rstd, count);
-    boolean wide = width % 4 == 0 && GpuContext.wide(x, g, total, aligned(y), aligned(to));
+    boolean wide =
+        width % 4 == 0 && GpuContext.wide(x, g, total, gpu.wideAddress(y), gpu.wideAddress(to));
     gpu.threadStream()
-        .with(to)
-        .and(total)
-        .and(scale)
-        .and(x)
+        .with(to, total, scale, x)
         .and(y)
         .and(g)
-        .and(count)
-        .and(width)
+        .and(count, width)
         .and(epsilon)
         .and(wide)
         .run(kernel("rms_norm"), blocks(count, MAX_WARPS, 16), 1, 1, 32 * MAX_WARPS, 0);
@@ -149,23 +135,18 @@ final class CudaDecoderOps implements DecoderOps {
     long sums = gpu.floatInput("dGamma", dGamma, width);
     long to = accumulate ? gpu.floatInput("dIn", dIn, n) : gpu.floatOutput("dIn", dIn, n);
     long copy = mixed ? gpu.bfloatOutput("dIn", dIn, n) : 0;
-    boolean wide =
-        width % 4 == 0 && GpuContext.wide(x, g, to, aligned(d), GpuContext.wideAddress(true, copy));
+    boolean wide = width % 4 == 0 && GpuContext.wide(x, g, to, gpu.wideAddress(d), copy << 1);
     int each = 4 * ((width + 3) / 4 * 4);
     int warps = warps(each);
     int blocks = blocks(rows, warps, 4);
     ThreadStream stream = gpu.threadStream();
     long partial = stream.scratch(4L * blocks * width);
     stream
-        .with(to)
-        .and(copy)
-        .and(partial)
-        .and(d)
+        .with(to, copy, partial, d)
         .and(x)
         .and(scale)
         .and(g)
-        .and(rows)
-        .and(width)
+        .and(rows, width)
         .and(accumulate)
         .and(wide)
         .run(kernel("rms_norm_backward"), blocks, 1, 1, 32 * warps, warps * each);
@@ -192,13 +173,8 @@ final class CudaDecoderOps implements DecoderOps {
     long scale = gpu.floatOutput("rstd", rstd, n);
     long g = gpu.floatInput("gamma", gamma, headWidth);
     gpu.threadStream()
-        .with(p)
-        .and(copy)
-        .and(scale)
-        .and(g)
-        .and(rows)
-        .and(rowWidth)
-        .and(heads)
+        .with(p, copy, scale, g)
+        .and(rows, rowWidth, heads)
         .and(headWidth)
         .and(epsilon)
         .run(kernel("head_norm"), blocks(n, MAX_WARPS, 16), 1, 1, 32 * MAX_WARPS, 0);
@@ -230,14 +206,9 @@ final class CudaDecoderOps implements DecoderOps {
     ThreadStream stream = gpu.threadStream();
     long partial = stream.scratch(4L * blocks * headWidth);
     stream
-        .with(p)
-        .and(partial)
-        .and(x)
-        .and(scale)
+        .with(p, partial, x, scale)
         .and(g)
-        .and(rows)
-        .and(rowWidth)
-        .and(heads)
+        .and(rows, rowWidth, heads)
         .and(headWidth)
         .run(kernel("head_norm_backward"), blocks, 1, 1, 32 * warps, 4 * warps * headWidth);
     Reductions.finish(gpu, sums, 0, partial, blocks, headWidth);
@@ -260,12 +231,8 @@ final class CudaDecoderOps implements DecoderOps {
     long p = gpu.input(mixed, "x", x, span);
     long table = gpu.floatInput("angles", angles, (long) Math.min(rows, period) * headWidth);
     gpu.threadStream()
-        .with(p)
-        .and(table)
-        .and(pairs)
-        .and(period)
-        .and(rowWidth)
-        .and(heads)
+        .with(p, table, pairs)
+        .and(period, rowWidth, heads)
         .and(headWidth)
         .and(back ? -1f : 1f)
         .runOver(kernel("rotate"), pairs, false);
@@ -286,8 +253,8 @@ final class CudaDecoderOps implements DecoderOps {
     long n = (long) rows * width;
     long p = gpu.input(mixed, "x", x, 2 * n);
     long to = gpu.output(mixed, "out", out, n);
-    boolean wide = width % 4 == 0 && GpuContext.wide(aligned(p), aligned(to));
-    gpu.threadStream().with(to).and(p).and(n).and(width).and(wide).runOver(kernel, n, wide);
+    boolean wide = width % 4 == 0 && GpuContext.wide(gpu.wideAddress(p), gpu.wideAddress(to));
+    gpu.threadStream().with(to, p, n).and(width).and(wide).runOver(kernel, n, wide);
     gpu.wrote(mixed, out, n);
     gpu.wrote(mixed, x, 2 * n);
   }
@@ -297,11 +264,9 @@ final class CudaDecoderOps implements DecoderOps {
     long n = (long) rows * width;
     long p = gpu.input(mixed, "x", x, 2 * n);
     long d = gpu.input(mixed, "dOut", dOut, n);
-    boolean wide = width % 4 == 0 && GpuContext.wide(aligned(p), aligned(d));
+    boolean wide = width % 4 == 0 && GpuContext.wide(gpu.wideAddress(p), gpu.wideAddress(d));
     gpu.threadStream()
-        .with(p)
-        .and(d)
-        .and(n)
+        .with(p, d, n)
         .and(width)
         .and(wide)
         .runOver(kernel("swi_glu_backward"), n, wide);
@@ -358,17 +323,11 @@ final class CudaDecoderOps implements DecoderOps {
     long scores = gpu.floatOutput("scratch", scratch, (long) s.heads() * tokens);
     long to = gpu.floatOutput("out", out, s.width());
     gpu.threadStream()
-        .with(to)
-        .and(q)
-        .and(k)
-        .and(v)
+        .with(to, q, k, v)
         .and(scores)
         .and(places)
-        .and(Math.max(0, tokens - s.window()))
-        .and(tokens)
-        .and(s.group())
-        .and(s.headWidth())
-        .and(s.keyWidth())
+        .and(Math.max(0, tokens - s.window()), tokens, s.group())
+        .and(s.headWidth(), s.keyWidth())
         .and((float) (1 / Math.sqrt(s.headWidth())))
         .run("attend_last", s.heads(), 1, 1, ATTEND_THREADS, 0);
     gpu.wroteFloat(scratch, (long) s.heads() * tokens);

@@ -213,9 +213,8 @@ final class CudaDevice implements Device {
   public void copy(DeviceVector from, DeviceVector to) {
     long n = to.length();
     long source = gpu.floatInput("from", from, n);
-    gpu.runtime
-        .driver()
-        .copyOnDevice(gpu.floatOutput("to", to, n), source, 4 * n, gpu.threadStream().stream);
+    long target = gpu.floatOutput("to", to, n);
+    gpu.runtime.driver().copyOnDevice(target, source, 4 * n, gpu.threadStream().stream);
     gpu.wroteFloat(to, n);
   }
 
@@ -239,7 +238,7 @@ final class CudaDevice implements Device {
     long q = gpu.floatInput("b", b, n);
     long to = gpu.floatOutput("out", out, n);
     boolean wide = GpuContext.wide(p, q, to);
-    gpu.threadStream().with(to).and(p).and(q).and(n).and(wide).runOver(kernel, n, wide);
+    gpu.threadStream().with(to, p, q, n).and(wide).runOver(kernel, n, wide);
     gpu.wroteFloat(out, n);
   }
 
@@ -254,7 +253,7 @@ final class CudaDevice implements Device {
     long p = gpu.floatInput("x", x, n);
     long to = gpu.floatInput("y", y, n);
     boolean wide = GpuContext.wide(p, to);
-    gpu.threadStream().with(to).and(p).and(a).and(n).and(wide).runOver("axpy_f", n, wide);
+    gpu.threadStream().with(to, p).and(a).and(n).and(wide).runOver("axpy_f", n, wide);
     gpu.wroteFloat(y, n);
   }
 
@@ -303,27 +302,14 @@ final class CudaDevice implements Device {
     long size = span(m, n, cWidth);
     // The elements between the rows of C stay as they are, so they must not be rounded.
     boolean keeps = accumulate || size > (long) m * n;
-    boolean bfloatResult = mixed && !keeps && !(transA && !transB);
+    boolean rounds = mixed && !keeps && !(transA && !transB);
     long left = gpu.input(mixed, "a", a, transA ? span(k, m, aWidth) : span(m, k, aWidth));
     long right = gpu.input(mixed, "b", b, transB ? span(n, k, bWidth) : span(k, n, bWidth));
-    long to = keeps ? gpu.floatInput("c", c, size) : gpu.output(bfloatResult, "c", c, size);
+    long to = keeps ? gpu.floatInput("c", c, size) : gpu.output(rounds, "c", c, size);
     float beta = accumulate ? 1 : 0;
     gpu.multiplyBlocks(
-        transA,
-        transB,
-        m,
-        n,
-        k,
-        left,
-        aWidth,
-        right,
-        bWidth,
-        mixed,
-        beta,
-        to,
-        cWidth,
-        bfloatResult);
-    gpu.wrote(bfloatResult, c, size);
+        transA, transB, m, n, k, left, aWidth, right, bWidth, mixed, beta, to, cWidth, rounds);
+    gpu.wrote(rounds, c, size);
   }
 
   @Override
@@ -337,7 +323,7 @@ final class CudaDevice implements Device {
     long p = gpu.floatInput("from", from, count);
     long q = gpu.floatOutput("to", to, pairs);
     boolean wide = GpuContext.wide(p, q << 1);
-    gpu.threadStream().with(q).and(p).and(count).and(wide).runOver("narrow", count, wide);
+    gpu.threadStream().with(q, p, count).and(wide).runOver("narrow", count, wide);
     gpu.wroteFloat(to, pairs);
   }
 
@@ -346,7 +332,7 @@ final class CudaDevice implements Device {
     long p = gpu.floatInput("from", from, Math.ceilDiv(count, 2));
     long q = gpu.floatOutput("to", to, count);
     boolean wide = GpuContext.wide(p << 1, q);
-    gpu.threadStream().with(q).and(p).and(count).and(wide).runOver("widen", count, wide);
+    gpu.threadStream().with(q, p, count).and(wide).runOver("widen", count, wide);
     gpu.wroteFloat(to, count);
   }
 
@@ -380,8 +366,7 @@ final class CudaDevice implements Device {
         .with(target)
         .and(toWidth)
         .and(p)
-        .and(fromWidth)
-        .and(columns)
+        .and(fromWidth, columns)
         .and(n)
         .runOver("copy_block_f", n, false);
     gpu.wroteFloat(to, span);
@@ -395,7 +380,7 @@ final class CudaDevice implements Device {
     ThreadStream stream = gpu.threadStream();
     long square = Reductions.sumOfProducts(stream, p, p, n);
     boolean wide = GpuContext.wide(p);
-    stream.with(p).and(square).and(epsilon).and(n).and(wide).runOver("normalize_f", n, wide);
+    stream.with(p, square).and(epsilon).and(n).and(wide).runOver("normalize_f", n, wide);
     gpu.wroteFloat(x, n);
   }
 
@@ -410,18 +395,12 @@ final class CudaDevice implements Device {
     long b = gpu.floatInput("bias", bias, width);
     long p = gpu.input(mixed, "x", x, n);
     boolean wide = wide(width, p, b);
-    gpu.threadStream()
-        .with(p)
-        .and(b)
-        .and(n)
-        .and(width)
-        .and(wide)
-        .runOver(kernel(floats, bfloats), n, wide);
+    gpu.threadStream().with(p, b, n).and(width).and(wide).runOver(kernel(floats, bfloats), n, wide);
     gpu.wrote(mixed, x, n);
   }
 
   private boolean wide(int width, long x, long bias) {
-    return width % 4 == 0 && GpuContext.wide(GpuContext.wideAddress(mixed, x), bias);
+    return width % 4 == 0 && GpuContext.wide(gpu.wideAddress(x), bias);
   }
 
   private String kernel(String floats, String bfloats) {
@@ -438,7 +417,7 @@ final class CudaDevice implements Device {
   }
 
   private void columnSums(long sums, long d, long slope, int rows, int width) {
-    boolean wide = wide(width, d, GpuContext.wideAddress(mixed, slope));
+    boolean wide = wide(width, d, gpu.wideAddress(slope));
     int columns = 32 * (wide ? 4 : 1);
     int across = (width + columns - 1) / columns;
     int limit = Math.max(1, rows / (4 * COLUMN_WARPS));
@@ -447,12 +426,8 @@ final class CudaDevice implements Device {
     ThreadStream stream = gpu.threadStream();
     long partial = stream.scratch(4L * chunks * width);
     stream
-        .with(partial)
-        .and(d)
-        .and(slope)
-        .and(rows)
-        .and(width)
-        .and(chunk)
+        .with(partial, d, slope)
+        .and(rows, width, chunk)
         .and(wide)
         .run(kernel("column_sums_f", "column_sums_b"), across, chunks, 1, 32 * COLUMN_WARPS, 0);
     Reductions.finish(gpu, sums, 0, partial, chunks, width);
@@ -464,12 +439,9 @@ final class CudaDevice implements Device {
     long b = gpu.floatInput("bias", bias, width);
     long to = gpu.output(mixed, "out", out, n);
     long p = gpu.input(mixed, "x", x, n);
-    boolean wide = wide(width, p, b) && GpuContext.wide(GpuContext.wideAddress(mixed, to));
+    boolean wide = wide(width, p, b) && GpuContext.wide(gpu.wideAddress(to));
     gpu.threadStream()
-        .with(to)
-        .and(p)
-        .and(b)
-        .and(n)
+        .with(to, p, b, n)
         .and(width)
         .and(wide)
         .runOver(kernel("bias_gelu_f", "bias_gelu_b"), n, wide);
@@ -504,9 +476,8 @@ final class CudaDevice implements Device {
       String floats, String bfloats, DeviceVector d, DeviceVector out, long n) {
     long y = gpu.input(mixed, "out", out, n);
     long p = gpu.input(mixed, "d", d, n);
-    boolean wide =
-        GpuContext.wide(GpuContext.wideAddress(mixed, y), GpuContext.wideAddress(mixed, p));
-    gpu.threadStream().with(p).and(y).and(n).and(wide).runOver(kernel(floats, bfloats), n, wide);
+    boolean wide = GpuContext.wide(gpu.wideAddress(y), gpu.wideAddress(p));
+    gpu.threadStream().with(p, y, n).and(wide).runOver(kernel(floats, bfloats), n, wide);
     gpu.wrote(mixed, d, n);
   }
 
@@ -558,29 +529,18 @@ final class CudaDevice implements Device {
     long scale = gpu.floatOutput("rstd", rstd, count);
     boolean wide =
         width % 4 == 0
-            && GpuContext.wide(
-                x,
-                b,
-                g,
-                shift,
-                total,
-                GpuContext.wideAddress(mixed, y),
-                GpuContext.wideAddress(mixed, to));
+            && GpuContext.wide(x, b, g, shift, total, gpu.wideAddress(y), gpu.wideAddress(to));
     int row = 4 * ((width + 3) / 4 * 4);
     int warps = normWarps(row);
     int blocks = Math.clamp((count + warps - 1L) / warps, 1, 16 * gpu.multiprocessors);
     gpu.threadStream()
-        .with(to)
-        .and(total)
-        .and(mu)
-        .and(scale)
+        .with(to, total, mu, scale)
         .and(x)
         .and(y)
         .and(b)
         .and(g)
         .and(shift)
-        .and(count)
-        .and(width)
+        .and(count, width)
         .and(wide)
         .run(mixed ? "layer_norm_b" : "layer_norm_f", blocks, 1, 1, 32 * warps, warps * row);
     gpu.wrote(mixed, out, n);
@@ -635,10 +595,7 @@ final class CudaDevice implements Device {
     long sumBeta = gpu.floatInput("dBeta", dBeta, width);
     long to = accumulate ? gpu.floatInput("dIn", dIn, n) : gpu.floatOutput("dIn", dIn, n);
     long copy = mixed ? gpu.bfloatOutput("dIn", dIn, n) : 0;
-    boolean wide =
-        width % 4 == 0
-            && GpuContext.wide(
-                x, g, to, GpuContext.wideAddress(mixed, d), GpuContext.wideAddress(true, copy));
+    boolean wide = width % 4 == 0 && GpuContext.wide(x, g, to, gpu.wideAddress(d), copy << 1);
     int each = 8 * ((width + 3) / 4 * 4);
     int warps = normWarps(each);
     // Each block writes partial sums to the thread's working space.
@@ -646,28 +603,19 @@ final class CudaDevice implements Device {
     int blocks = Math.clamp((rows + warps - 1L) / warps, 1, limit);
     ThreadStream stream = gpu.threadStream();
     long partial = stream.scratch(8L * blocks * width);
+    String kernel = kernel("layer_norm_backward_f", "layer_norm_backward_b");
     stream
-        .with(to)
-        .and(copy)
-        .and(partial)
-        .and(d)
+        .with(to, copy, partial, d)
         .and(x)
         .and(mu)
         .and(scale)
         .and(g)
-        .and(rows)
-        .and(width)
+        .and(rows, width)
         .and(accumulate)
         .and(wide)
-        .run(
-            mixed ? "layer_norm_backward_b" : "layer_norm_backward_f",
-            blocks,
-            1,
-            1,
-            32 * warps,
-            warps * each);
+        .run(kernel, blocks, 1, 1, 32 * warps, warps * each);
     Reductions.finish(gpu, sumGamma, sumBeta, partial, blocks, width);
-    gpu.wrote(dIn, n, mixed ? ArenaFormats.FLOAT32 | ArenaFormats.BFLOAT16 : ArenaFormats.FLOAT32);
+    wroteBoth(dIn, n);
     gpu.wroteFloat(dGamma, width);
     gpu.wroteFloat(dBeta, width);
   }
@@ -689,13 +637,9 @@ final class CudaDevice implements Device {
     long to = gpu.floatOutput("out", out, n);
     boolean wide = width % 4 == 0 && GpuContext.wide(table, positions, to);
     gpu.threadStream()
-        .with(to)
-        .and(t)
-        .and(table)
-        .and(positions)
+        .with(to, t, table, positions)
         .and(n)
-        .and(period)
-        .and(width)
+        .and(period, width)
         .and(wide)
         .runOver("embedding", n, wide);
     gpu.wroteFloat(out, n);
@@ -715,11 +659,8 @@ final class CudaDevice implements Device {
     long d = gpu.floatInput("dOut", dOut, (long) rows * width);
     long place = gpu.floatInput("dPositionTable", dPositionTable, (long) positions * width);
     gpu.threadStream()
-        .with(place)
-        .and(d)
-        .and(rows)
-        .and(period)
-        .and(width)
+        .with(place, d)
+        .and(rows, period, width)
         .run("embedding_positions", positions, (width + 255) / 256, 1, 256, 0);
     gpu.wroteFloat(dPositionTable, (long) positions * width);
   }
@@ -731,7 +672,7 @@ final class CudaDevice implements Device {
 
   @Override
   public long attentionScratch(AttentionShape shape) {
-    return CudaAttention.scratch(shape);
+    return CudaAttention.kept(shape);
   }
 
   @Override
@@ -765,18 +706,16 @@ final class CudaDevice implements Device {
     ThreadStream stream = gpu.threadStream();
     long result = stream.scratch(8 + 4L * rows);
     long losses = result + 8;
-    boolean wide = width % 4 == 0 && GpuContext.wide(GpuContext.wideAddress(mixed, p));
+    boolean wide = width % 4 == 0 && GpuContext.wide(gpu.wideAddress(p));
     int threads = Math.clamp((width / (wide ? 4 : 1) + 31) / 32 * 32L, 32, 512);
     stream
-        .with(p)
-        .and(losses)
-        .and(t)
+        .with(p, losses, t)
         .and(width)
         .and(back)
         .and(scale)
         .and(wide)
         .run(kernel("cross_entropy_f", "cross_entropy_b"), rows, 1, 1, threads, 0);
-    stream.with(result).and(losses).and(rows).run("sum_floats", 1, 1, 1, 512, 0);
+    stream.with(result, losses).and(rows).run("sum_floats", 1, 1, 1, 512, 0);
     if (back) {
       gpu.wrote(mixed, logits, n);
     }
@@ -798,9 +737,7 @@ final class CudaDevice implements Device {
     long copy = bfloatCopy(x, n);
     boolean wide = GpuContext.wide(p, d, copy << 1);
     gpu.threadStream()
-        .with(p)
-        .and(copy)
-        .and(d)
+        .with(p, copy, d)
         .and((float) rate)
         .and((float) decay)
         .and((float) gradientScale)
@@ -836,10 +773,7 @@ final class CudaDevice implements Device {
     long copy = bfloatCopy(x, n);
     boolean wide = GpuContext.wide(p, d, first, copy << 1);
     gpu.threadStream()
-        .with(p)
-        .and(copy)
-        .and(first)
-        .and(d)
+        .with(p, copy, first, d)
         .and((float) rate)
         .and((float) momentum)
         .and(nesterov)
@@ -873,10 +807,7 @@ final class CudaDevice implements Device {
     long copy = bfloatCopy(x, n);
     boolean wide = GpuContext.wide(p, d, first, second, copy << 1);
     gpu.threadStream()
-        .with(p)
-        .and(copy)
-        .and(first)
-        .and(second)
+        .with(p, copy, first, second)
         .and(d)
         .and((float) beta1)
         .and((float) beta2)

@@ -161,12 +161,8 @@ final class CudaDriverLibrary implements CudaDriver {
   public String deviceName(int ordinal) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment text = arena.allocate(256);
-      call(
-          "cuDeviceGetName",
-          "querying the name of GPU " + ordinal,
-          text.address(),
-          255,
-          device(ordinal));
+      String doing = "querying the name of GPU " + ordinal;
+      call("cuDeviceGetName", doing, text.address(), 255, device(ordinal));
       return text.getString(0, StandardCharsets.UTF_8);
     }
   }
@@ -207,7 +203,9 @@ final class CudaDriverLibrary implements CudaDriver {
   @Override
   public long loadModule(byte[] image, String name) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment copy = Binding.chars(arena, image);
+      // Allocated memory is zero, so the image ends with a NUL.
+      MemorySegment copy =
+          arena.allocate(image.length + 1L, 8).copyFrom(MemorySegment.ofArray(image));
       return query("cuModuleLoadData", "loading " + name, copy.address());
     }
   }
@@ -234,12 +232,8 @@ final class CudaDriverLibrary implements CudaDriver {
 
   @Override
   public void allowShared(long function, int bytes, String name) {
-    call(
-        "cuFuncSetAttribute",
-        "setting the shared memory of " + name + " to " + bytes + " bytes",
-        function,
-        SHARED_BYTES,
-        bytes);
+    String doing = "setting the shared memory of " + name + " to " + bytes + " bytes";
+    call("cuFuncSetAttribute", doing, function, SHARED_BYTES, bytes);
   }
 
   /**

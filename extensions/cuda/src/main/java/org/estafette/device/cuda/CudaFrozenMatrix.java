@@ -112,52 +112,36 @@ final class CudaFrozenMatrix implements FrozenMatrix {
       return;
     }
     boolean mixed = gpu.mixed;
-    long size = (long) count * (transposed ? rows : columns);
+    int inWidth = transposed ? columns : rows;
+    int outWidth = transposed ? rows : columns;
+    long size = (long) count * outWidth;
     // Sums over several slabs are not rounded in between.
     boolean bfloatResult = mixed && !accumulate && (transposed || rows <= slabRows);
-    long left = gpu.input(mixed, "in", in, (long) count * (transposed ? columns : rows));
+    long left = gpu.input(mixed, "in", in, (long) count * inWidth);
     long to =
         accumulate ? gpu.floatInput("out", out, size) : gpu.output(bfloatResult, "out", out, size);
     for (int first = 0, n; first < rows && count > 0; first += n) {
       n = Math.min(slabRows, rows - first);
       long slab = inPlace ? address(runs[0], first) : unpack(first, n);
-      if (transposed) {
-        long c = to + first * bytes(bfloatResult);
-        float beta = accumulate ? 1 : 0;
-        gpu.multiplyBlocks(
-            false,
-            true,
-            count,
-            n,
-            columns,
-            left,
-            columns,
-            slab,
-            columns,
-            mixed,
-            beta,
-            c,
-            rows,
-            bfloatResult);
-      } else {
-        long a = left + first * bytes(mixed);
-        float beta = accumulate || first > 0 ? 1 : 0;
-        gpu.multiplyBlocks(
-            false,
-            false,
-            count,
-            columns,
-            n,
-            a,
-            rows,
-            slab,
-            columns,
-            mixed,
-            beta,
-            to,
-            columns,
-            bfloatResult);
-      }
+      // A slab of Wᵀ gives some columns of the result. A slab of W takes some columns of the input.
+      long a = transposed ? left : left + first * bytes(mixed);
+      long c = transposed ? to + first * bytes(bfloatResult) : to;
+      float beta = accumulate || (!transposed && first > 0) ? 1 : 0;
+      gpu.multiplyBlocks(
+          false,
+          transposed,
+          count,
+          transposed ? n : columns,
+          transposed ? columns : n,
+          a,
+          inWidth,
+          slab,
+          columns,
+          mixed,
+          beta,
+          c,
+          outWidth,
+          bfloatResult);
     }
     gpu.wrote(bfloatResult, out, size);
   }
@@ -173,8 +157,7 @@ final class CudaFrozenMatrix implements FrozenMatrix {
           .and(address(run, run.first()))
           .and(run.code())
           .and(x)
-          .and(run.rows())
-          .and(columns)
+          .and(run.rows(), columns)
           .and(accumulate)
           .and(columns % 4 == 0 && GpuContext.wide(x))
           .run("frozen_dot_rows", blocks, 1, 1, GpuContext.BLOCK, 0);
@@ -212,12 +195,9 @@ final class CudaFrozenMatrix implements FrozenMatrix {
     boolean wide = columns % 4 == 0 && GpuContext.wide(to);
     for (Run run : runs) {
       gpu.threadStream()
-          .with(to)
-          .and(which)
+          .with(to, which)
           .and(address(run, run.first()))
-          .and(run.code())
-          .and(run.first())
-          .and(run.rows())
+          .and(run.code(), run.first(), run.rows())
           .and(n)
           .and(columns)
           .and(wide)

@@ -36,25 +36,8 @@ final class CudaImageOps implements ImageOps {
 
   /** Appends the dimensions of the windows to the kernel's parameters. */
   private static ThreadStream and(ThreadStream stream, Windows w) {
-    return stream
-        .and(w.height())
-        .and(w.width())
-        .and(w.channels())
-        .and(w.windowHeight())
-        .and(w.windowWidth())
-        .and(w.stride())
-        .and(w.padding())
-        .and(w.outHeight())
-        .and(w.outWidth());
-  }
-
-  private void runOver(String kernel, ThreadStream stream, long n) {
-    stream.run(kernel, gpu.blocksFor(n, false), 1, 1, BLOCK, 0);
-  }
-
-  private void unfold(long patches, long in, Windows w, long from, long count) {
-    ThreadStream stream = gpu.threadStream().with(patches).and(in).and(from).and(count);
-    runOver(mixed ? "unfold_b" : "unfold_f", and(stream, w), count * w.windowSize());
+    stream.and(w.height(), w.width(), w.channels()).and(w.windowHeight(), w.windowWidth());
+    return stream.and(w.stride(), w.padding()).and(w.outHeight(), w.outWidth());
   }
 
   private long bytes() {
@@ -66,7 +49,8 @@ final class CudaImageOps implements ImageOps {
     if (w.isPixels()) {
       return in + bytes() * from * w.channels();
     }
-    unfold(patches, in, w, from, count);
+    ThreadStream stream = gpu.threadStream().with(patches, in, from, count);
+    and(stream, w).runOver(mixed ? "unfold_b" : "unfold_f", count * w.windowSize(), false);
     return patches;
   }
 
@@ -169,8 +153,8 @@ final class CudaImageOps implements ImageOps {
           false, false, count, size, shape.filters(), at, filters, mixed, 0, into, bfloatResult);
       if (!w.isPixels()) {
         ThreadStream stream =
-            gpu.threadStream().with(to).and(patches).and(row).and((long) count).and(shape.inSize());
-        runOver(mixed ? "fold_b" : "fold_f", and(stream, w), shape.inSize());
+            gpu.threadStream().with(to, patches, row).and((long) count).and(shape.inSize());
+        and(stream, w).runOver(mixed ? "fold_b" : "fold_f", shape.inSize(), false);
       }
     }
     usedScratch(scratch, shape);
@@ -198,15 +182,10 @@ final class CudaImageOps implements ImageOps {
     long mu = gpu.floatOutput("mean", mean, shape.kept());
     long scale = gpu.floatOutput("rstd", rstd, shape.kept());
     gpu.threadStream()
-        .with(to)
-        .and(mu)
-        .and(scale)
-        .and(x)
+        .with(to, mu, scale, x)
         .and(g)
         .and(b)
-        .and(shape.pixels())
-        .and(shape.channels())
-        .and(shape.groups())
+        .and(shape.pixels(), shape.channels(), shape.groups())
         .run("group_norm", blocks(shape.groups(), shape), 1, 1, BLOCK, 0);
     gpu.wroteFloat(out, shape.size());
     gpu.wroteFloat(mean, shape.kept());
@@ -238,27 +217,18 @@ final class CudaImageOps implements ImageOps {
     long sums = stream.scratch(8 * shape.kept());
     long products = sums + 4 * shape.kept();
     stream
-        .with(sums)
-        .and(products)
-        .and(d)
-        .and(x)
+        .with(sums, products, d, x)
         .and(mu)
         .and(scale)
-        .and(shape.pixels())
-        .and(c)
+        .and(shape.pixels(), c)
         .run("group_norm_sums", blocks(c, shape), 1, 1, BLOCK, 0);
     stream
-        .with(to)
-        .and(d)
-        .and(x)
-        .and(mu)
+        .with(to, d, x, mu)
         .and(scale)
         .and(g)
         .and(sums)
         .and(products)
-        .and(shape.pixels())
-        .and(c)
-        .and(shape.groups())
+        .and(shape.pixels(), c, shape.groups())
         .run("group_norm_backward", blocks(shape.groups(), shape), 1, 1, BLOCK, 0);
     Reductions.finish(gpu, sumBeta, sumGamma, sums, shape.images(), c);
     gpu.wroteFloat(dIn, shape.size());
@@ -270,7 +240,7 @@ final class CudaImageOps implements ImageOps {
   public void relu(DeviceVector x, long count) {
     long p = gpu.floatInput("x", x, count);
     boolean wide = GpuContext.wide(p);
-    gpu.threadStream().with(p).and(count).and(wide).runOver("relu_f", count, wide);
+    gpu.threadStream().with(p, count).and(wide).runOver("relu_f", count, wide);
     gpu.wroteFloat(x, count);
   }
 
@@ -289,7 +259,7 @@ final class CudaImageOps implements ImageOps {
     long n = w.outSize(images);
     long x = gpu.floatInput("in", in, w.inSize(images));
     long to = gpu.floatOutput("out", out, n);
-    runOver(kernel, and(gpu.threadStream().with(to).and(x).and(n), w), n);
+    and(gpu.threadStream().with(to, x, n), w).runOver(kernel, n, false);
     gpu.wroteFloat(out, n);
   }
 
@@ -307,8 +277,8 @@ final class CudaImageOps implements ImageOps {
     long y = gpu.floatInput("out", out, windows.outSize(images));
     long x = gpu.floatInput("in", in, n);
     long to = gpu.floatOutput("dIn", dIn, n);
-    ThreadStream stream = gpu.threadStream().with(to).and(d).and(y).and(x).and(n);
-    runOver("max_pool_backward", and(stream, windows), n);
+    ThreadStream stream = gpu.threadStream().with(to, d, y, x).and(n);
+    and(stream, windows).runOver("max_pool_backward", n, false);
     gpu.wroteFloat(dIn, n);
   }
 
@@ -319,7 +289,7 @@ final class CudaImageOps implements ImageOps {
     long n = windows.inSize(images);
     long d = gpu.floatInput("dOut", dOut, windows.outSize(images));
     long to = gpu.floatOutput("dIn", dIn, n);
-    runOver("average_pool_backward", and(gpu.threadStream().with(to).and(d).and(n), windows), n);
+    and(gpu.threadStream().with(to, d, n), windows).runOver("average_pool_backward", n, false);
     gpu.wroteFloat(dIn, n);
   }
 }

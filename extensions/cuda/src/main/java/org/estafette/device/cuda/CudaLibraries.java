@@ -12,12 +12,11 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -256,7 +255,8 @@ final class CudaLibraries {
   }
 
   private @Nullable Found search(Library library, int oldest, int max, Predicate<Found> suits) {
-    Found found = findIn(folders(), library, oldest, max, suits);
+    List<Path> folders = files.folders(environment, home).stream().distinct().toList();
+    Found found = findIn(folders, library, oldest, max, suits);
     if (found == null) {
       found = inJars(library, max);
     }
@@ -294,16 +294,6 @@ final class CudaLibraries {
     } catch (IllegalArgumentException e) {
       return false;
     }
-  }
-
-  /** The existing folders to search, in order. */
-  private List<Path> folders() {
-    Set<Path> all = new LinkedHashSet<>();
-    if (named != null) {
-      all.add(home.getFileSystem().getPath(named));
-    }
-    all.addAll(files.folders(environment, home));
-    return all.stream().filter(Files::isDirectory).toList();
   }
 
   /**
@@ -355,10 +345,8 @@ final class CudaLibraries {
         Path folder = unpack(candidate, library, max);
         Path found = newest(folder, library, OLDEST, max);
         if (found != null) {
-          return new Found(
-              found.toString(),
-              found + " (of " + candidate.getFileName() + ")",
-              library.companion());
+          String where = found + " (of " + candidate.getFileName() + ")";
+          return new Found(found.toString(), where, library.companion());
         }
       } catch (IOException | UncheckedIOException e) {
         continue; // A damaged jar: try the next one.
@@ -368,10 +356,9 @@ final class CudaLibraries {
   }
 
   private List<Path> jars() {
-    Path repository =
-        home.getFileSystem()
-            .getPath(
-                System.getProperty("maven.repo.local", home.resolve(".m2/repository").toString()));
+    String local =
+        System.getProperty("maven.repo.local", home.resolve(".m2/repository").toString());
+    Path repository = home.getFileSystem().getPath(local);
     List<Path> jars = new ArrayList<>();
     for (String artifact : new String[] {"cuda-redist", "cuda"}) {
       for (Path version : children(repository.resolve("org/bytedeco/" + artifact), "*")) {
@@ -390,9 +377,8 @@ final class CudaLibraries {
     String name = jar.getFileName().toString();
     Path folder = CudaCache.folder().resolve(name.substring(0, name.length() - ".jar".length()));
     UserCache.keepLibraries(folder);
-    try (ZipFile zip = new ZipFile(jar.toFile());
-        Stream<? extends ZipEntry> entries = zip.stream()) {
-      for (ZipEntry entry : (Iterable<ZipEntry>) entries.map(e -> (ZipEntry) e)::iterator) {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      for (ZipEntry entry : Collections.list(zip.entries())) {
         String last = entry.getName().substring(entry.getName().lastIndexOf('/') + 1);
         if (entry.getName().startsWith(redist())
             && !last.equals(library.prefix())

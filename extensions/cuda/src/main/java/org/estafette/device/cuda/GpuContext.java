@@ -355,9 +355,9 @@ final class GpuContext {
     return (bits & 15) == 0;
   }
 
-  /** An operand's address as expected by {@link #wide}. */
-  static long wideAddress(boolean bfloat16, long address) {
-    return bfloat16 ? address << 1 : address;
+  /** The address of an operand in the compute precision, as {@link #wide} expects it. */
+  long wideAddress(long address) {
+    return mixed ? address << 1 : address;
   }
 
   /** See {@link CudaBlas#multiply}. The caller must report the result with {@link #wrote}. */
@@ -373,21 +373,10 @@ final class GpuContext {
       float beta,
       long c,
       boolean bfloatResult) {
+    int aWidth = transA ? m : k;
+    int bWidth = transB ? k : n;
     multiplyBlocks(
-        transA,
-        transB,
-        m,
-        n,
-        k,
-        a,
-        transA ? m : k,
-        b,
-        transB ? k : n,
-        bfloat16,
-        beta,
-        c,
-        n,
-        bfloatResult);
+        transA, transB, m, n, k, a, aWidth, b, bWidth, bfloat16, beta, c, n, bfloatResult);
   }
 
   /** As {@link #multiply}, for blocks of matrices with the given widths. */
@@ -406,24 +395,11 @@ final class GpuContext {
       long c,
       int cWidth,
       boolean bfloatResult) {
-    runtime
-        .blas()
-        .multiply(
-            threadStream().blas,
-            transA,
-            transB,
-            m,
-            n,
-            k,
-            a,
-            aWidth,
-            b,
-            bWidth,
-            bfloat16 ? CudaBlas.Type.BFLOAT16 : CudaBlas.Type.FLOAT32,
-            beta,
-            c,
-            cWidth,
-            bfloatResult ? CudaBlas.Type.BFLOAT16 : CudaBlas.Type.FLOAT32);
+    CudaBlas blas = runtime.blas();
+    long handle = threadStream().blas;
+    CudaBlas.Type in = bfloat16 ? CudaBlas.Type.BFLOAT16 : CudaBlas.Type.FLOAT32;
+    CudaBlas.Type out = bfloatResult ? CudaBlas.Type.BFLOAT16 : CudaBlas.Type.FLOAT32;
+    blas.multiply(handle, transA, transB, m, n, k, a, aWidth, b, bWidth, in, beta, c, cWidth, out);
   }
 
   /**

@@ -51,11 +51,7 @@ final class KernelSources {
   /** Names of the kernels in a file, in order. */
   static List<String> kernels(String file) {
     String text = text(file);
-    List<String> widths = new ArrayList<>();
-    Matcher instance = INSTANCE.matcher(text);
-    while (instance.find()) {
-      widths.add(instance.group(1));
-    }
+    List<String> widths = INSTANCE.matcher(text).results().map(found -> found.group(1)).toList();
     List<String> names = new ArrayList<>();
     Matcher m = KERNEL.matcher(text);
     while (m.find()) {

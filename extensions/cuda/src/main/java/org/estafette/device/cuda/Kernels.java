@@ -14,11 +14,9 @@ final class Kernels {
 
   private final CudaDriver driver;
   private final int sharedLimit;
-  private final Map<String, Kernel> kernels = new HashMap<>();
+  private final Map<String, Long> functions = new HashMap<>();
   private final List<Long> modules = new ArrayList<>();
   private final Map<String, Integer> allowed = new ConcurrentHashMap<>();
-
-  record Kernel(String name, long function) {}
 
   /**
    * Compiles and loads all kernels into the current context.
@@ -37,34 +35,34 @@ final class Kernels {
           throw new IllegalStateException(
               file + " was compiled without " + name + ", which is in its source");
         }
-        kernels.put(name, new Kernel(name, function));
+        functions.put(name, function);
       }
     }
   }
 
   /** Returns a kernel that can be launched with {@code shared} bytes of dynamic shared memory. */
-  Kernel get(String name, int shared) {
-    Kernel kernel = kernels.get(name);
+  long get(String name, int shared) {
+    Long kernel = functions.get(name);
     if (kernel == null) {
       throw new IllegalArgumentException("there is no kernel " + name);
     }
     if (shared > DEFAULT_SHARED_LIMIT && shared > allowed.getOrDefault(name, 0)) {
-      allow(kernel, shared);
+      allow(name, kernel, shared);
     }
     return kernel;
   }
 
   /** Synchronised, so that a concurrent call cannot lower the limit again. */
-  private synchronized void allow(Kernel kernel, int shared) {
+  private synchronized void allow(String name, long kernel, int shared) {
     if (shared > sharedLimit) {
       throw new IllegalArgumentException(
           Texts.format(
               "%s needs %,d bytes of shared memory (expected at most %,d on this GPU)",
-              kernel.name(), shared, sharedLimit));
+              name, shared, sharedLimit));
     }
-    if (shared > allowed.getOrDefault(kernel.name(), 0)) {
-      driver.allowShared(kernel.function(), shared, kernel.name());
-      allowed.put(kernel.name(), shared);
+    if (shared > allowed.getOrDefault(name, 0)) {
+      driver.allowShared(kernel, shared, name);
+      allowed.put(name, shared);
     }
   }
 

@@ -26,11 +26,8 @@ final class Reductions {
    */
   static void finish(GpuContext gpu, long sums, long second, long partial, int chunks, int width) {
     gpu.threadStream()
-        .with(sums)
-        .and(second)
-        .and(partial)
-        .and(chunks)
-        .and(width)
+        .with(sums, second, partial)
+        .and(chunks, width)
         .run("column_finish", (width + 31) / 32, second == 0 ? 1 : 2, 1, 32 * FINISH_WARPS, 0);
   }
 
@@ -48,21 +45,11 @@ final class Reductions {
     long other = sorted + 4L * rows;
     int shift = 0;
     do {
-      stream
-          .with(offsets)
-          .and(tokens)
-          .and(order)
-          .and(rows)
-          .and(shift)
-          .run("token_counts", chunks, 1, 1, 32, 0);
+      stream.with(offsets, tokens, order).and(rows, shift).run("token_counts", chunks, 1, 1, 32, 0);
       stream.with(offsets).and(counts).run("token_offsets", 1, 1, 1, 1024, 0);
       stream
-          .with(sorted)
-          .and(offsets)
-          .and(tokens)
-          .and(order)
-          .and(rows)
-          .and(shift)
+          .with(sorted, offsets, tokens, order)
+          .and(rows, shift)
           .run("token_places", chunks, 1, 1, 32, 0);
       long free = order == 0 ? other : order;
       order = sorted;
@@ -86,12 +73,8 @@ final class Reductions {
     ThreadStream stream = gpu.threadStream();
     long sorted = sortByToken(stream, t, rows, (int) (dTable.length() / width));
     stream
-        .with(table)
-        .and(sorted)
-        .and(t)
-        .and(d)
-        .and(rows)
-        .and(width)
+        .with(table, sorted, t, d)
+        .and(rows, width)
         .run("embedding_tokens", rows, (width + 255) / 256, 1, 256, 0);
     gpu.wroteFloat(dTable, dTable.length());
   }
@@ -100,14 +83,11 @@ final class Reductions {
   static long sumOfProducts(ThreadStream stream, long p, long q, long n) {
     long partial = stream.scratch(8L * (SUM_BLOCKS + 1));
     stream
-        .with(partial)
-        .and(p)
-        .and(q)
-        .and(n)
+        .with(partial, p, q, n)
         .and(GpuContext.wide(p, q))
         .run("dot_partial", SUM_BLOCKS, 1, 1, GpuContext.BLOCK, 0);
     long out = partial + 8L * SUM_BLOCKS;
-    stream.with(out).and(partial).and(SUM_BLOCKS).run("sum_doubles", 1, 1, 1, 512, 0);
+    stream.with(out, partial).and(SUM_BLOCKS).run("sum_doubles", 1, 1, 1, 512, 0);
     return out;
   }
 

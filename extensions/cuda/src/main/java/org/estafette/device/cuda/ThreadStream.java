@@ -71,9 +71,25 @@ final class ThreadStream {
     return architecture >= 90 ? 32L << 20 : 4L << 20;
   }
 
+  /**
+   * Begins the parameters of a launch with some of 64 bits. The overloads stand in for variable
+   * arguments, which would allocate an array for each launch.
+   */
   ThreadStream with(long address) {
     end = 0;
     return and(address);
+  }
+
+  ThreadStream with(long a, long b) {
+    return with(a).and(b);
+  }
+
+  ThreadStream with(long a, long b, long c) {
+    return with(a, b).and(c);
+  }
+
+  ThreadStream with(long a, long b, long c, long d) {
+    return with(a, b, c).and(d);
   }
 
   ThreadStream and(long value) {
@@ -89,6 +105,14 @@ final class ThreadStream {
     return this;
   }
 
+  ThreadStream and(int a, int b) {
+    return and(a).and(b);
+  }
+
+  ThreadStream and(int a, int b, int c) {
+    return and(a, b).and(c);
+  }
+
   ThreadStream and(float value) {
     parameters.set(JAVA_FLOAT, end, value);
     end += Float.BYTES;
@@ -101,9 +125,8 @@ final class ThreadStream {
   }
 
   void run(String kernel, int gridX, int gridY, int gridZ, int block, int shared) {
-    Kernels.Kernel k = gpu.kernels.get(kernel, shared);
-    driver.launch(
-        k.function(), gridX, gridY, gridZ, block, shared, stream, parameters, end, kernel);
+    long function = gpu.kernels.get(kernel, shared);
+    driver.launch(function, gridX, gridY, gridZ, block, shared, stream, parameters, end, kernel);
   }
 
   /** Launches an elementwise kernel over {@code n} elements. */
