@@ -13,20 +13,12 @@ import org.estafette.bench.finetune.RunRecord;
 import org.estafette.bench.finetune.Workspace;
 
 /** Two runs that differ only in their engine, and so should have the same losses. */
-final class LossRows {
+record LossRows(Workspace workspace, ChatRows chats) {
   /** The training loss of each step. */
   static final String LOSSES = "losses";
 
   /** Half of 100 short chats make about 25 steps. */
   private static final String EPOCHS = "0.5";
-
-  private final Workspace workspace;
-  private final ChatRows chats;
-
-  LossRows(Workspace workspace, ChatRows chats) {
-    this.workspace = workspace;
-    this.chats = chats;
-  }
 
   Map<String, Row> rows() {
     Map<String, Row> rows = new LinkedHashMap<>();

@@ -20,8 +20,10 @@ import org.estafette.bench.finetune.Workspace;
  *
  * <p>The stand-in trains alone, or on an invited node. Like a GPU, it reuses freed vectors. Every
  * delay but that in the column {@code hidden} counts against it, and so does each copy of a vector.
+ *
+ * @param steps about as many as each stand-in takes
  */
-final class StandInRows {
+record StandInRows(Workspace workspace, int steps) {
   /** From the first step to the last. */
   static final String TRAINING = "training_seconds";
 
@@ -42,17 +44,6 @@ final class StandInRows {
 
   /** Of short chats, in a step of the largest size that a fine-tune chooses. */
   private static final int BYTES_PER_STEP = 10_000;
-
-  private final Workspace workspace;
-  private final int steps;
-
-  /**
-   * @param steps about as many as each stand-in takes
-   */
-  StandInRows(Workspace workspace, int steps) {
-    this.workspace = workspace;
-    this.steps = steps;
-  }
 
   Map<String, Row> rows() {
     Map<String, Row> rows = new LinkedHashMap<>();
@@ -82,13 +73,10 @@ final class StandInRows {
   private List<String> command(String row) throws IOException {
     double epochs =
         (double) steps * BYTES_PER_STEP / Files.size(workspace.data().resolve("train.jsonl"));
-    return Workspace.estafette(
+    return workspace.training(
         "train",
-        "--out",
-        new RunRecord(workspace, row).folder(),
-        "--model",
+        row,
         Workspace.MODEL,
-        "--data",
         workspace.data(),
         "--lora",
         "--rank",

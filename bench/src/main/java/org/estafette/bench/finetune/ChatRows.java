@@ -58,17 +58,8 @@ public final class ChatRows implements Rows.Judge {
   /** A call of the launcher that trains on the chats, to which more arguments may be added. */
   public List<String> command(String row, String verb, String epochs, String... more) {
     List<String> command =
-        Workspace.estafette(
-            verb,
-            "--out",
-            new RunRecord(workspace, row).folder(),
-            "--model",
-            workspace.model(),
-            "--data",
-            workspace.chats(),
-            "--lora",
-            "--epochs",
-            epochs);
+        workspace.training(
+            verb, row, workspace.model(), workspace.chats(), "--lora", "--epochs", epochs);
     command.addAll(List.of(more));
     return command;
   }

@@ -11,15 +11,9 @@ import java.util.Map;
  * model is small enough for all nine to fit one machine, so a second run with a tiny model shows
  * what the JVM and the channel take.
  */
-final class CoordinatorRows {
+record CoordinatorRows(Workspace workspace) {
   private static final int NODES = 8;
   private static final int PUSHES = 2;
-
-  private final Workspace workspace;
-
-  CoordinatorRows(Workspace workspace) {
-    this.workspace = workspace;
-  }
 
   Map<String, Row> rows() {
     Map<String, Row> rows = new LinkedHashMap<>();

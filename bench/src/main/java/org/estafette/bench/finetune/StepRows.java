@@ -18,7 +18,7 @@ import java.util.Objects;
  * cgroup of 6 GB if {@code systemd-run} can make one. The first run on a quantized base includes
  * its conversion.
  */
-final class StepRows {
+record StepRows(Workspace workspace) {
   private static final List<String> FLOAT32_MODES = List.of("float32", "onednn", "compiled");
 
   private static final List<String> BFLOAT16_MODES =
@@ -30,12 +30,6 @@ final class StepRows {
 
   /** Rank 16 on all matrices. */
   private static final List<String> LORA = List.of("--lora");
-
-  private final Workspace workspace;
-
-  StepRows(Workspace workspace) {
-    this.workspace = workspace;
-  }
 
   Map<String, Row> rows() throws IOException {
     Map<String, Row> rows = new LinkedHashMap<>();
@@ -106,20 +100,9 @@ final class StepRows {
   private List<String> command(
       String row, String model, int workers, int steps, List<String> options) {
     List<String> command =
-        Workspace.estafette(
-            "train",
-            "--out",
-            workspace.folder().resolve(row),
-            "--model",
-            model,
-            "--data",
-            workspace.text(),
-            "--device",
-            "cpu",
-            "--workers",
-            workers,
-            "--tokens",
-            (long) steps * CONTEXT);
+        workspace.training(
+            "train", row, model, workspace.text(), "--device", "cpu", "--workers", workers);
+    command.addAll(List.of("--tokens", String.valueOf((long) steps * CONTEXT)));
     command.addAll(options);
     Workspace.set(
         command,

@@ -146,6 +146,12 @@ public final class Workspace {
     return command(List.of(Path.of("estafette").toAbsolutePath().toString()), arguments);
   }
 
+  /** A call that trains a model into the folder of a row. */
+  public List<String> training(String verb, String row, String base, Path data, Object... more) {
+    return command(
+        estafette(verb, "--out", folder.resolve(row), "--model", base, "--data", data), more);
+  }
+
   public static void set(List<String> command, String... settings) {
     for (String setting : settings) {
       command.addAll(List.of("--set", setting));

@@ -1,5 +1,6 @@
 package org.estafette.bench.gpu;
 
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.estafette.device.Device;
 
@@ -17,10 +18,6 @@ record Case(String name, Consumer<Side> work, boolean discontinuous) {
    */
   static final double ALLOWED_IF_DISCONTINUOUS = 0.1;
 
-  Case(String name, Consumer<Side> work) {
-    this(name, work, false);
-  }
-
   /** Runs the computation on both devices and compares the results. */
   Agreement compare(Device device, Device reference, double allowed) {
     try (Side mine = new Side(device);
@@ -37,12 +34,7 @@ record Case(String name, Consumer<Side> work, boolean discontinuous) {
         Side second = new Side(device)) {
       work.accept(first);
       work.accept(second);
-      for (int i = 0; i < first.results().size(); i++) {
-        if (!java.util.Arrays.equals(first.results().get(i), second.results().get(i))) {
-          return false;
-        }
-      }
-      return true;
+      return Arrays.deepEquals(first.results().toArray(), second.results().toArray());
     }
   }
 }

@@ -1,6 +1,5 @@
 package org.estafette.bench.gpu;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.device.ComputePrecision;
@@ -27,13 +26,13 @@ final class Correctness {
   }
 
   List<Agreement> operations(long seed) {
-    return compare(
-        Stream.of(
-                OpCases.all(seed),
-                ImageCases.all(seed),
-                DecoderCases.all(seed),
-                FrozenCases.all(seed))
-            .flatMap(List::stream));
+    return compare(operationCases(seed));
+  }
+
+  private static Stream<Case> operationCases(long seed) {
+    return Stream.of(
+            OpCases.all(seed), ImageCases.all(seed), DecoderCases.all(seed), FrozenCases.all(seed))
+        .flatMap(List::stream);
   }
 
   /** Compares the compression kernels bit for bit. */
@@ -59,17 +58,10 @@ final class Correctness {
   }
 
   List<String> unrepeatable(long seed) {
-    List<String> names = new ArrayList<>();
-    Stream.of(
-            OpCases.all(seed),
-            ImageCases.all(seed),
-            DecoderCases.all(seed),
-            FrozenCases.all(seed),
-            ModelCases.all(seed))
-        .flatMap(List::stream)
+    return Stream.concat(operationCases(seed), ModelCases.all(seed).stream())
         .filter(c -> !c.isDeterministic(device))
-        .forEach(c -> names.add(c.name()));
-    return names;
+        .map(Case::name)
+        .toList();
   }
 
   /** Compares the losses of short training runs, one per optimizer. */

@@ -1,6 +1,5 @@
 package org.estafette.bench.gpu;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.DecoderOps;
@@ -9,14 +8,11 @@ import org.estafette.device.DeviceVector;
 /**
  * Cases for the operations of {@link DecoderOps}, and for attention with shared keys and windows.
  */
-final class DecoderCases {
+final class DecoderCases extends Cases {
   private static final float EPSILON = 1e-6f;
 
-  private final Numbers numbers;
-  private final List<Case> cases = new ArrayList<>();
-
   private DecoderCases(long seed) {
-    this.numbers = new Numbers(seed);
+    super(seed);
   }
 
   static List<Case> all(long seed) {
@@ -42,15 +38,11 @@ final class DecoderCases {
           {1, 37, 2, 256, 1, 19}
         }) {
       AttentionShape shape = new AttentionShape(s[0], s[1], s[2], s[3], s[4], s[5]);
-      c.cases.add(OpCases.attention(c.numbers, shape));
+      c.attention(shape);
       c.last(shape);
       c.paged(shape);
     }
     return c.cases;
-  }
-
-  private void add(String name, java.util.function.Consumer<Side> work) {
-    cases.add(new Case(name, work));
   }
 
   private void lookups(int rows, int width, int vocabulary) {

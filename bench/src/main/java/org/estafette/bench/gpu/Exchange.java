@@ -27,10 +27,21 @@ import org.jspecify.annotations.Nullable;
  * steps, the worker pushes its pseudo-gradient; the server takes a Nesterov step and returns the
  * new parameters, from which the worker continues.
  */
-final class Exchange {
+final class Exchange implements AutoCloseable {
   private static final long RUN = 1;
 
-  private Exchange() {}
+  private final Node server;
+  final Node worker;
+  private final Thread serving;
+
+  /** Starts a server with these parameters, and a channel to it. */
+  Exchange(Float32Vector parameters) {
+    server = new Node(null, parameters.length());
+    worker = new Node(server, parameters.length());
+    LinearOuter outer =
+        new LinearOuter(new Rules.Nesterov(0.7, 0.9), parameters.length(), Precision.FLOAT32);
+    serving = Thread.ofPlatform().daemon().name("server").start(() -> serve(parameters, outer));
+  }
 
   /**
    * The measurements.
@@ -45,75 +56,62 @@ final class Exchange {
     Map<String, Double> parts = new LinkedHashMap<>();
     double total = 0;
     try (DeviceTrainer trainer = model.trainer(device);
-        Node server = new Node(null, trainer.dimension());
-        Node worker = new Node(server, trainer.dimension())) {
-      Float32Vector parameters = model.start(device);
-      LinearOuter outer =
-          new LinearOuter(new Rules.Nesterov(0.7, 0.9), trainer.dimension(), Precision.FLOAT32);
-      Thread serving = serve(server, worker, parameters, outer);
-      try {
-        for (int r = -1; r < rounds; r++) {
-          long t0 = System.nanoTime();
-          trainer.train(Gpt2.order(steps, (long) (r + 1) * steps), () -> false);
-          device.synchronize();
-          long t1 = System.nanoTime();
-          Lease delta = worker.pool.lease();
-          trainer.pseudoGradient(delta.vector());
-          long t2 = System.nanoTime();
-          worker.send(server, delta);
-          Lease answer = worker.next();
-          long t3 = System.nanoTime();
-          trainer.load(answer.vector());
-          device.synchronize();
-          answer.close();
-          long t4 = System.nanoTime();
-          if (r >= 0) {
-            total += (t4 - t0) / 1e9;
-            parts.merge("train", (t1 - t0) / 1e9 / rounds, Double::sum);
-            parts.merge("copy from GPU", (t2 - t1) / 1e9 / rounds, Double::sum);
-            parts.merge("push, step, answer", (t3 - t2) / 1e9 / rounds, Double::sum);
-            parts.merge("copy to GPU", (t4 - t3) / 1e9 / rounds, Double::sum);
-          }
+        Exchange exchange = new Exchange(model.start(device))) {
+      for (int r = -1; r < rounds; r++) {
+        long t0 = System.nanoTime();
+        trainer.train(Gpt2.order(steps, (long) (r + 1) * steps), () -> false);
+        device.synchronize();
+        long t1 = System.nanoTime();
+        Lease delta = exchange.worker.pool.lease();
+        trainer.pseudoGradient(delta.vector());
+        long t2 = System.nanoTime();
+        exchange.push(delta);
+        Lease answer = exchange.worker.next();
+        long t3 = System.nanoTime();
+        trainer.load(answer.vector());
+        device.synchronize();
+        answer.close();
+        long t4 = System.nanoTime();
+        if (r >= 0) {
+          total += (t4 - t0) / 1e9;
+          parts.merge("train", (t1 - t0) / 1e9 / rounds, Double::sum);
+          parts.merge("copy from GPU", (t2 - t1) / 1e9 / rounds, Double::sum);
+          parts.merge("push, step, answer", (t3 - t2) / 1e9 / rounds, Double::sum);
+          parts.merge("copy to GPU", (t4 - t3) / 1e9 / rounds, Double::sum);
         }
-      } finally {
-        serving.interrupt();
-        join(serving);
       }
     }
     return new Result((double) rounds * steps * model.tokensPerStep() / total, parts);
   }
 
-  static void join(Thread thread) {
+  void push(Lease delta) {
+    worker.send(server, delta);
+  }
+
+  private void serve(Float32Vector parameters, LinearOuter outer) {
     try {
-      thread.join(TimeUnit.SECONDS.toMillis(10));
+      while (true) {
+        try (Lease push = server.incoming.take()) {
+          outer.apply(parameters, new FlatVector[] {push.vector()}, new double[] {1}, 1);
+        }
+        Lease answer = server.pool.lease();
+        answer.vector().copyFrom(parameters);
+        server.send(worker, answer);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  static Thread serve(Node server, Node worker, Float32Vector parameters, LinearOuter outer) {
-    Thread thread =
-        new Thread(
-            () -> {
-              FlatVector[] pushes = new FlatVector[1];
-              try {
-                while (true) {
-                  Lease push = server.incoming.take();
-                  pushes[0] = push.vector();
-                  outer.apply(parameters, pushes, new double[] {1}, 1);
-                  push.close();
-                  Lease answer = server.pool.lease();
-                  answer.vector().copyFrom(parameters);
-                  server.send(worker, answer);
-                }
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            },
-            "server");
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
+  @Override
+  public void close() {
+    try (server;
+        worker) {
+      serving.interrupt();
+      serving.join(TimeUnit.SECONDS.toMillis(10));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** An endpoint of the channel. */

@@ -13,12 +13,10 @@ import org.estafette.kernel.WeightKernels;
 import org.estafette.memory.StoredMatrix;
 
 /** Cases for {@link FrozenMatrix}. */
-final class FrozenCases {
-  private final Numbers numbers;
-  private final List<Case> cases = new ArrayList<>();
+final class FrozenCases extends Cases {
 
   private FrozenCases(long seed) {
-    this.numbers = new Numbers(seed);
+    super(seed);
   }
 
   static List<Case> all(long seed) {
@@ -64,27 +62,25 @@ final class FrozenCases {
     int[] indices = numbers.below(11, rows);
     indices[0] = rows - 1;
     long seed = numbers.next(1 << 30);
-    cases.add(
-        new Case(
-            "frozen %dx%d %s".formatted(rows, columns, Arrays.toString(formats)),
-            s -> {
-              Numbers own = new Numbers(seed);
-              try (FrozenMatrix matrix = s.device.freeze(parts)) {
-                for (int count : counts) {
-                  for (boolean transposed : new boolean[] {true, false}) {
-                    DeviceVector in =
-                        s.of(own.normal((long) count * (transposed ? columns : rows)));
-                    DeviceVector out = s.empty((long) count * (transposed ? rows : columns));
-                    matrix.multiply(transposed, count, in, false, out);
-                    s.result(out);
-                    matrix.multiply(transposed, count, in, true, out);
-                    s.result(out);
-                  }
-                }
-                DeviceVector found = s.empty((long) indices.length * columns);
-                matrix.lookup(found, s.of(indices), indices.length);
-                s.result(found);
+    add(
+        "frozen %dx%d %s".formatted(rows, columns, Arrays.toString(formats)),
+        s -> {
+          Numbers own = new Numbers(seed);
+          try (FrozenMatrix matrix = s.device.freeze(parts)) {
+            for (int count : counts) {
+              for (boolean transposed : new boolean[] {true, false}) {
+                DeviceVector in = s.of(own.normal((long) count * (transposed ? columns : rows)));
+                DeviceVector out = s.empty((long) count * (transposed ? rows : columns));
+                matrix.multiply(transposed, count, in, false, out);
+                s.result(out);
+                matrix.multiply(transposed, count, in, true, out);
+                s.result(out);
               }
-            }));
+            }
+            DeviceVector found = s.empty((long) indices.length * columns);
+            matrix.lookup(found, s.of(indices), indices.length);
+            s.result(found);
+          }
+        });
   }
 }

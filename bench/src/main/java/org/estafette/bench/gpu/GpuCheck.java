@@ -120,10 +120,7 @@ public final class GpuCheck {
     List<Agreement> wrong = all.stream().filter(a -> !a.holds()).toList();
     List<String> unrepeatable = c.unrepeatable(options.seed());
     bad |= !wrong.isEmpty() || !unrepeatable.isEmpty();
-    double worst = 0;
-    for (Agreement a : all) {
-      worst = Math.max(worst, a.difference());
-    }
+    double worst = all.stream().mapToDouble(Agreement::difference).reduce(0, Math::max);
     line(
         "  correctness     %d of %d cases agree with the CPU, largest difference %.1e",
         all.size() - wrong.size(), all.size(), worst);

@@ -1,6 +1,5 @@
 package org.estafette.bench.gpu;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.image.ConvolutionShape;
@@ -9,12 +8,10 @@ import org.estafette.device.image.ImageOps;
 import org.estafette.kernel.image.Windows;
 
 /** Cases for the operations on images. */
-final class ImageCases {
-  private final Numbers numbers;
-  private final List<Case> cases = new ArrayList<>();
+final class ImageCases extends Cases {
 
   private ImageCases(long seed) {
-    this.numbers = new Numbers(seed);
+    super(seed);
   }
 
   static List<Case> all(long seed) {
@@ -41,24 +38,23 @@ final class ImageCases {
     float[] in = numbers.normal(c.inSize());
     float[] weight = numbers.normal(c.weightSize());
     float[] d = numbers.normal(c.outSize());
-    cases.add(
-        new Case(
-            "convolution " + c.toString().replace("ConvolutionShape", ""),
-            s -> {
-              DeviceVector x = s.of(in);
-              DeviceVector w = s.of(weight);
-              DeviceVector dOut = s.of(d);
-              DeviceVector scratch = s.empty(ImageOps.of(s.device).convolutionScratch(c));
-              DeviceVector out = s.empty(c.outSize());
-              ImageOps.of(s.device).convolution(out, x, w, scratch, c);
-              s.result(out);
-              DeviceVector dWeight = s.of(weight);
-              ImageOps.of(s.device).convolutionWeightGradient(dWeight, dOut, x, scratch, c);
-              s.result(dWeight);
-              DeviceVector dIn = s.empty(c.inSize());
-              ImageOps.of(s.device).convolutionInputGradient(dIn, dOut, w, scratch, c);
-              s.result(dIn);
-            }));
+    add(
+        "convolution " + c.toString().replace("ConvolutionShape", ""),
+        s -> {
+          DeviceVector x = s.of(in);
+          DeviceVector w = s.of(weight);
+          DeviceVector dOut = s.of(d);
+          DeviceVector scratch = s.empty(ImageOps.of(s.device).convolutionScratch(c));
+          DeviceVector out = s.empty(c.outSize());
+          ImageOps.of(s.device).convolution(out, x, w, scratch, c);
+          s.result(out);
+          DeviceVector dWeight = s.of(weight);
+          ImageOps.of(s.device).convolutionWeightGradient(dWeight, dOut, x, scratch, c);
+          s.result(dWeight);
+          DeviceVector dIn = s.empty(c.inSize());
+          ImageOps.of(s.device).convolutionInputGradient(dIn, dOut, w, scratch, c);
+          s.result(dIn);
+        });
   }
 
   private void pools(int images, Windows w) {
@@ -69,25 +65,24 @@ final class ImageCases {
     }
     long outs = (long) images * w.count() * w.channels();
     float[] d = numbers.normal(outs);
-    cases.add(
-        new Case(
-            "pooling of " + images + " " + w,
-            s -> {
-              DeviceVector x = s.of(in);
-              DeviceVector dOut = s.of(d);
-              DeviceVector out = s.empty(outs);
-              DeviceVector dIn = s.empty(in.length);
-              ImageOps.of(s.device).averagePool(out, x, w, images);
-              s.result(out);
-              ImageOps.of(s.device).averagePoolBackward(dIn, dOut, w, images);
-              s.result(dIn);
-              ImageOps.of(s.device).maxPool(out, x, w, images);
-              s.result(out);
-              ImageOps.of(s.device).maxPoolBackward(dIn, dOut, out, x, w, images);
-              s.result(dIn);
-              ImageOps.of(s.device).relu(x, in.length);
-              s.result(x);
-            }));
+    add(
+        "pooling of " + images + " " + w,
+        s -> {
+          DeviceVector x = s.of(in);
+          DeviceVector dOut = s.of(d);
+          DeviceVector out = s.empty(outs);
+          DeviceVector dIn = s.empty(in.length);
+          ImageOps.of(s.device).averagePool(out, x, w, images);
+          s.result(out);
+          ImageOps.of(s.device).averagePoolBackward(dIn, dOut, w, images);
+          s.result(dIn);
+          ImageOps.of(s.device).maxPool(out, x, w, images);
+          s.result(out);
+          ImageOps.of(s.device).maxPoolBackward(dIn, dOut, out, x, w, images);
+          s.result(dIn);
+          ImageOps.of(s.device).relu(x, in.length);
+          s.result(x);
+        });
   }
 
   private void group(GroupShape g) {
@@ -95,28 +90,27 @@ final class ImageCases {
     float[] d = numbers.normal(g.size());
     float[] scale = numbers.positive(g.channels());
     float[] shift = numbers.normal(g.channels());
-    cases.add(
-        new Case(
-            "group norm " + g.toString().replace("GroupShape", ""),
-            s -> {
-              DeviceVector x = s.of(in);
-              DeviceVector gamma = s.of(scale);
-              DeviceVector out = s.empty(g.size());
-              DeviceVector mean = s.empty(g.kept());
-              DeviceVector rstd = s.empty(g.kept());
-              ImageOps.of(s.device).groupNorm(out, mean, rstd, x, gamma, s.of(shift), g);
-              s.result(out);
-              s.result(mean);
-              s.result(rstd);
-              DeviceVector dOut = s.of(d);
-              DeviceVector dGamma = s.of(shift);
-              DeviceVector dBeta = s.of(shift);
-              DeviceVector work = s.empty(2L * g.channels());
-              ImageOps.of(s.device)
-                  .groupNormBackward(dOut, dGamma, dBeta, dOut, x, mean, rstd, gamma, work, g);
-              s.result(dOut);
-              s.result(dGamma);
-              s.result(dBeta);
-            }));
+    add(
+        "group norm " + g.toString().replace("GroupShape", ""),
+        s -> {
+          DeviceVector x = s.of(in);
+          DeviceVector gamma = s.of(scale);
+          DeviceVector out = s.empty(g.size());
+          DeviceVector mean = s.empty(g.kept());
+          DeviceVector rstd = s.empty(g.kept());
+          ImageOps.of(s.device).groupNorm(out, mean, rstd, x, gamma, s.of(shift), g);
+          s.result(out);
+          s.result(mean);
+          s.result(rstd);
+          DeviceVector dOut = s.of(d);
+          DeviceVector dGamma = s.of(shift);
+          DeviceVector dBeta = s.of(shift);
+          DeviceVector work = s.empty(2L * g.channels());
+          ImageOps.of(s.device)
+              .groupNormBackward(dOut, dGamma, dBeta, dOut, x, mean, rstd, gamma, work, g);
+          s.result(dOut);
+          s.result(dGamma);
+          s.result(dBeta);
+        });
   }
 }

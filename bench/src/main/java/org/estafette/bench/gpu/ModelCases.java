@@ -45,16 +45,14 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
+import org.estafette.memory.TensorSpec;
 
 /** Cases for the loss and gradient of every model. */
-final class ModelCases {
+final class ModelCases extends Cases {
   private static final int DIMENSION = 24;
 
-  private final Numbers numbers;
-  private final List<Case> cases = new ArrayList<>();
-
   private ModelCases(long seed) {
-    this.numbers = new Numbers(seed);
+    super(seed);
   }
 
   static List<Case> all(long seed) {
@@ -106,12 +104,17 @@ final class ModelCases {
     return new QuadraticTerm(a, numbers.normal(height));
   }
 
-  private void gpt(GptConfig config, int batch) {
-    Batch.Tokens tokens = Batch.Tokens.of(batch, config.context());
+  private Batch.Tokens tokens(int batch, int length, int vocabulary) {
+    Batch.Tokens tokens = Batch.Tokens.of(batch, length);
     for (int i = 0; i < tokens.inputs().length; i++) {
-      tokens.inputs()[i] = numbers.next(config.vocabulary());
-      tokens.targets()[i] = numbers.next(config.vocabulary());
+      tokens.inputs()[i] = numbers.next(vocabulary);
+      tokens.targets()[i] = numbers.next(vocabulary);
     }
+    return tokens;
+  }
+
+  private void gpt(GptConfig config, int batch) {
+    Batch.Tokens tokens = tokens(batch, config.context(), config.vocabulary());
     addDecoder("gpt " + config, (d, b) -> new Gpt(d, config, b), tokens);
   }
 
@@ -142,11 +145,7 @@ final class ModelCases {
   }
 
   private void llama(String name, LlamaConfig config, int batch) {
-    Batch.Tokens tokens = Batch.Tokens.of(batch, 41);
-    for (int i = 0; i < tokens.inputs().length; i++) {
-      tokens.inputs()[i] = numbers.next(config.vocabulary());
-      tokens.targets()[i] = numbers.next(config.vocabulary());
-    }
+    Batch.Tokens tokens = tokens(batch, 41, config.vocabulary());
     addDecoder(name, (d, b) -> new Llama(d, config, TextLimits.of(b, 41)), tokens);
   }
 
@@ -181,7 +180,7 @@ final class ModelCases {
         config,
         new LoraLayout(base, List.of(), List.of(), List.of(rows)),
         batch);
-    cases.add(new Case("streamed base of " + config, s -> streamed(s, config, inputs)));
+    add("streamed base of " + config, s -> streamed(s, config, inputs));
   }
 
   private void addAdapted(
@@ -231,7 +230,7 @@ final class ModelCases {
     add(name + ", packed with shared beginnings", make, sharing, 0);
     add(name + ", packed", make, packed, 0);
     if (name.startsWith("adapters")) {
-      cases.add(new Case(name + ", in two stages", s -> staged(s, make, sharing)));
+      add(name + ", in two stages", s -> staged(s, make, sharing));
     }
   }
 
@@ -290,17 +289,14 @@ final class ModelCases {
             name,
             s -> {
               try (Model model = make.apply(s.device, batch.size())) {
-                Layout layout = model.layout();
-                Float32Vector x = Float32Vector.allocate(layout.length());
+                Float32Vector x = Float32Vector.allocate(model.layout().length());
                 model.initialize(x, seed);
                 float[] by = new Numbers(seed).normal(x.length(), deviation > 0 ? deviation : 0.02);
-                layout
-                    .tensors()
-                    .forEach(t -> {
-                      for (long i = t.offset(); i < t.offset() + t.size(); i++) {
-                        x.set(i, x.get(i) + by[(int) i]);
-                      }
-                    });
+                for (TensorSpec t : model.layout().tensors()) {
+                  for (long i = t.offset(); i < t.offset() + t.size(); i++) {
+                    x.set(i, x.get(i) + by[(int) i]);
+                  }
+                }
                 DeviceVector parameters = s.of(new float[(int) x.length()]);
                 s.device.upload(x, parameters);
                 DeviceVector gradient = s.empty(x.length());

@@ -1,6 +1,5 @@
 package org.estafette.bench.gpu;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
@@ -10,16 +9,13 @@ import org.estafette.device.DeviceVector;
  * Cases for the operations of {@link Device}, with edge-case sizes: 1, odd, or just off a multiple
  * of the tile size.
  */
-final class OpCases {
+final class OpCases extends Cases {
   private static final int[][] MATRICES = {
     {1, 1}, {1, 4}, {3, 5}, {7, 33}, {33, 64}, {5, 132}, {70, 20}, {2, 768}, {300, 7}
   };
 
-  private final Numbers numbers;
-  private final List<Case> cases = new ArrayList<>();
-
   private OpCases(long seed) {
-    this.numbers = new Numbers(seed);
+    super(seed);
   }
 
   static List<Case> all(long seed) {
@@ -54,15 +50,9 @@ final class OpCases {
           {1, 40, 2, 80},
           {1, 200, 1, 64}
         }) {
-      c.cases.add(
-          attention(
-              c.numbers, new AttentionShape(s[0], s[1], s[2], s[3], s[2], Integer.MAX_VALUE)));
+      c.attention(new AttentionShape(s[0], s[1], s[2], s[3], s[2], Integer.MAX_VALUE));
     }
     return c.cases;
-  }
-
-  private void add(String name, java.util.function.Consumer<Side> work) {
-    cases.add(new Case(name, work));
   }
 
   private void vectors() {
@@ -184,14 +174,7 @@ final class OpCases {
         float[] b = numbers.normal((long) z[2] * z[1]);
         float[] c = numbers.normal((long) z[0] * z[1]);
         add(
-            "product %dx%dx%d %s%s%s"
-                .formatted(
-                    z[0],
-                    z[1],
-                    z[2],
-                    transA ? "T" : "N",
-                    transB ? "T" : "N",
-                    accumulate ? " added" : ""),
+            "product " + shape(transA, transB, z[0], z[1], z[2], accumulate),
             s -> {
               DeviceVector out = accumulate ? s.of(c) : s.empty(c.length);
               DeviceVector left = s.of(a);
@@ -206,6 +189,11 @@ final class OpCases {
     }
   }
 
+  private static String shape(boolean transA, boolean transB, int m, int n, int k, boolean adds) {
+    String form = (transA ? "T" : "N") + (transB ? "T" : "N");
+    return m + "x" + n + "x" + k + " " + form + (adds ? " added" : "");
+  }
+
   private void blocks(boolean transA, boolean transB, int m, int n, int k, boolean accumulate) {
     int aWidth = (transA ? m : k) + 3;
     int bWidth = (transB ? k : n) + 8;
@@ -214,8 +202,7 @@ final class OpCases {
     float[] b = numbers.normal((long) (transB ? n : k) * bWidth);
     float[] c = numbers.normal((long) m * cWidth);
     add(
-        "product of blocks %dx%dx%d %s%s%s"
-            .formatted(m, n, k, transA ? "T" : "N", transB ? "T" : "N", accumulate ? " added" : ""),
+        "product of blocks " + shape(transA, transB, m, n, k, accumulate),
         s -> {
           DeviceVector left = s.of(a).slice(3, a.length - 3);
           DeviceVector out = s.of(c);
@@ -353,26 +340,6 @@ final class OpCases {
           s.device.embeddingBackward(x, y, tokens, s.of(d), rows, period, width);
           s.result(x);
           s.result(y);
-        });
-  }
-
-  static Case attention(Numbers numbers, AttentionShape a) {
-    long n = (long) a.rows() * a.width();
-    long inputs = (long) a.rows() * a.inputWidth();
-    float[] x = numbers.normal(inputs);
-    float[] d = numbers.normal(n);
-    return new Case(
-        "attention " + a.toString().replace("AttentionShape", ""),
-        s -> {
-          DeviceVector out = s.empty(n);
-          DeviceVector kept = s.empty(s.device.attentionKept(a));
-          DeviceVector qkv = s.of(x);
-          s.device.attention(out, kept, qkv, a);
-          s.result(out);
-          DeviceVector dQkv = s.empty(inputs);
-          DeviceVector scratch = s.empty(s.device.attentionScratch(a));
-          s.device.attentionBackward(dQkv, s.of(d), out, kept, qkv, scratch, a);
-          s.result(dQkv);
         });
   }
 }

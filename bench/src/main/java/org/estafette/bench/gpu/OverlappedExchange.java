@@ -1,13 +1,9 @@
 package org.estafette.bench.gpu;
 
-import org.estafette.algorithm.outer.LinearOuter;
-import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.device.Device;
 import org.estafette.device.PendingCopy;
-import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
-import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,37 +13,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class OverlappedExchange {
   private final DeviceTrainer trainer;
-  private final Exchange.Node server;
-  private final Exchange.Node worker;
+  private final Exchange exchange;
   private @Nullable Lease delta;
   private PendingCopy download = PendingCopy.DONE;
   private @Nullable Lease base;
   private PendingCopy upload = PendingCopy.DONE;
   private boolean hasBase = true;
 
-  private OverlappedExchange(DeviceTrainer trainer, Exchange.Node server, Exchange.Node worker) {
+  private OverlappedExchange(DeviceTrainer trainer, Exchange exchange) {
     this.trainer = trainer;
-    this.server = server;
-    this.worker = worker;
+    this.exchange = exchange;
   }
 
   /** Tokens per second over rounds of {@code steps} local steps, after one for warm-up. */
   static double tokensPerSecond(Device device, Gpt2 model, int rounds, int steps) {
     try (DeviceTrainer trainer = model.trainer(device, true);
-        Exchange.Node server = new Exchange.Node(null, trainer.dimension());
-        Exchange.Node worker = new Exchange.Node(server, trainer.dimension())) {
-      Float32Vector parameters = model.start(device);
-      LinearOuter outer =
-          new LinearOuter(new Rules.Nesterov(0.7, 0.9), trainer.dimension(), Precision.FLOAT32);
-      Thread serving = Exchange.serve(server, worker, parameters, outer);
-      try {
-        double seconds =
-            new OverlappedExchange(trainer, server, worker).rounds(device, rounds, steps);
-        return (double) rounds * steps * model.tokensPerStep() / seconds;
-      } finally {
-        serving.interrupt();
-        Exchange.join(serving);
-      }
+        Exchange exchange = new Exchange(model.start(device))) {
+      double seconds = new OverlappedExchange(trainer, exchange).rounds(device, rounds, steps);
+      return (double) rounds * steps * model.tokensPerStep() / seconds;
     }
   }
 
@@ -60,10 +43,10 @@ final class OverlappedExchange {
       trainer.train(Gpt2.order(steps, (long) (r + 1) * steps), this::betweenSteps);
       sendDelta();
       if (!hasBase) {
-        uploadBase(base == null ? worker.next() : base);
+        uploadBase(base == null ? exchange.worker.next() : base);
         endOverlap();
       }
-      Lease lease = worker.pool.lease();
+      Lease lease = exchange.worker.pool.lease();
       download = trainer.startPseudoGradient(lease.vector());
       delta = lease;
       trainer.startOverlap();
@@ -72,7 +55,7 @@ final class OverlappedExchange {
     device.synchronize();
     double seconds = (System.nanoTime() - start) / 1e9;
     sendDelta();
-    worker.next().close();
+    exchange.worker.next().close();
     return seconds;
   }
 
@@ -81,7 +64,7 @@ final class OverlappedExchange {
       sendDelta();
     }
     if (delta == null && base == null && !hasBase) {
-      Lease answer = worker.incoming.poll();
+      Lease answer = exchange.worker.incoming.poll();
       if (answer != null) {
         uploadBase(answer);
       }
@@ -95,7 +78,7 @@ final class OverlappedExchange {
   private void sendDelta() {
     if (delta != null) {
       download.await();
-      worker.send(server, delta);
+      exchange.push(delta);
       delta = null;
     }
   }

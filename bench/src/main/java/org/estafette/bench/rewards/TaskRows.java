@@ -99,21 +99,9 @@ final class TaskRows implements Rows.Judge {
     // A tenth is held out, and a run rounds its steps up.
     double epochs = ((double) answers / group - 1) / (0.9 * Files.readAllLines(problems).size());
     List<String> command =
-        Workspace.estafette(
-            "train",
-            "--model",
-            workspace.model(),
-            "--lora",
-            "--data",
-            problems,
-            "--reward",
-            "exact",
-            "--epochs",
-            epochs,
-            "--seed",
-            seed,
-            "--out",
-            run.folder());
+        workspace.training(
+            "train", row, workspace.model(), problems, "--lora", "--reward", "exact");
+    command.addAll(List.of("--epochs", String.valueOf(epochs), "--seed", String.valueOf(seed)));
     ObjectNode figures =
         run.figures(workspace.run(row, Engines.with(engine, workspace.python(), command)));
     adapters.put(row, run.folder().resolve(run.summary().get("checkpoint").asText()));
