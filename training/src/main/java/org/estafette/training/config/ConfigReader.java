@@ -110,10 +110,9 @@ public final class ConfigReader {
     Config own = ofRun ? FolderFormat.settings(written, file) : written;
     for (String top : own.root().keySet()) {
       if (!top.equals(ROOT) && !top.equals("akka")) {
-        throw new ConfigException(
-            Texts.format(
+        throw ConfigException.formatted(
                 "unknown key %s (%s); a run's keys belong in the section 'estafette { … }'",
-                top, own.root().get(top).origin().description()));
+                top, own.root().get(top).origin().description());
       }
     }
     Settings all = Settings.of(own, ofRun ? Source.BEGUN_RUN : Source.USER);

@@ -131,10 +131,9 @@ public final class ConfiguredLoss {
     try {
       Model result = UserClasses.call(MethodKind.LOSS.key(), choice.name(), wrapper);
       if (!result.layout().equals(model.layout())) {
-        throw new ConfigException(
-            Texts.format(
+        throw ConfigException.formatted(
                 "%s = %s made a model with %s (expected %s)",
-                KEY, choice.name(), result.layout(), model.layout()));
+                KEY, choice.name(), result.layout(), model.layout());
       }
       return result;
     } catch (RuntimeException e) {

@@ -87,11 +87,10 @@ public class JavaEngine implements Engine {
                 + " has losses of its own (expected loss.kind = cross-entropy); leave out --loss");
       }
       if (!model.trainsWithoutBackwardPass()) {
-        throw new ConfigException(
-            Texts.format(
+        throw ConfigException.formatted(
                 "estafette.inner.gradient.source = %s with model.kind = %s (expected mlp, or a"
                     + " model of your own that learns without a backward pass)",
-                gradient.name(), config.model().kind().name()));
+                gradient.name(), config.model().kind().name());
       }
     }
   }

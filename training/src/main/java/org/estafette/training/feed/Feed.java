@@ -104,10 +104,9 @@ public final class Feed {
   }
 
   private static ConfigException ignored(RunConfig config, String key, String why) {
-    return new ConfigException(
-        Texts.format(
+    return ConfigException.formatted(
             "estafette.%s = %s with data of kind %s, %s",
-            key, config.source().getString("estafette." + key), config.data().kind().name(), why));
+            key, config.source().getString("estafette." + key), config.data().kind().name(), why);
   }
 
   static boolean countsEpochs(Dataset dataset) {

@@ -249,11 +249,10 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       return overridden ? BY_TOKENS : Settings.NONE;
     }
     if (!counts && !config.epochs().automatic() && plan.feed() instanceof FeedKind) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.epochs = %s with data of kind %s, whose samples cannot be"
                   + " indexed (expected the run's length as --tokens N)",
-              config.source().getAnyRef("estafette.epochs"), config.data().kind().name()));
+              config.source().getAnyRef("estafette.epochs"), config.data().kind().name());
     }
     long tokens = size == 0 ? config.tokens() : (long) Math.ceil(epochs.of(size) * size);
     return (counts

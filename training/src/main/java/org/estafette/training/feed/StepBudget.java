@@ -173,11 +173,10 @@ public final class StepBudget {
 
   private static ConfigException tooLarge(
       int count, String samples, int each, String parts, String otherRemedy) {
-    return new ConfigException(
-        Texts.format(
+    return ConfigException.formatted(
             "a step of %,d %s with %,d %s each does not fit into memory (expected a much smaller"
                 + " --batch or %s)",
-            count, samples, each, parts, otherRemedy));
+            count, samples, each, parts, otherRemedy);
   }
 
   private double meanTokens(Dataset dataset) {

@@ -209,9 +209,8 @@ public final class ConfiguredCodecs {
   }
 
   private ConfigException invalidFeedback(String given, String why) {
-    return new ConfigException(
-        Texts.format(
+    return ConfigException.formatted(
             "estafette.exchange.error-feedback = %s with codec %s (expected auto): %s",
-            given, choice.name(), why));
+            given, choice.name(), why);
   }
 }

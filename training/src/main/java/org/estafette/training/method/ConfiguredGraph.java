@@ -152,10 +152,9 @@ public final class ConfiguredGraph {
       case Advice.Ok ok -> {}
       case Advice.Warning w -> notices.accept(Notice.caution(w.reason() + "; " + w.remedy()));
       case Advice.Refused r ->
-          throw new ConfigException(
-              Texts.format(
+          throw ConfigException.formatted(
                   "%s of %s workers cannot start: %s. Remedy: %s",
-                  config.strategy(), config.workers().count(), r.reason(), r.remedy()));
+                  config.strategy(), config.workers().count(), r.reason(), r.remedy());
     }
   }
 

@@ -44,32 +44,29 @@ public final class ConfiguredMailbox {
     QueueOptions options = options(config);
     String name = name(config);
     if (config.mailbox().isOfPeers() && !config.withoutServer()) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.mailbox = %s, with strategy = %s (expected gossip or relay: a PeerMailbox"
                   + " runs in workers without a server)",
-              name, config.strategy()));
+              name, config.strategy());
     }
     if (namesClass(config)) {
       return instance(config) instanceof UpdateQueue own ? own : new FifoQueue(options);
     }
     MailboxProvider provider = MethodKind.MAILBOXES.get(name);
     if (!provider.methodInfo().strategies().contains(config.strategyKind())) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.mailbox = %s; expected %s",
-              name, MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES)));
+              name, MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
     }
     // "relay" and "gossip" also name queues: one for synchronous workers, one for asynchronous
     // ones. A strategy may name the other's queue only if it suits the workers' pace.
     if (config.withoutServer()
         && !name.equals(config.strategyKind().toString())
         && name.equals(ConfiguredPeers.asynchronous(config) ? "relay" : "gossip")) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.mailbox = %s, with strategy = %s (expected only one of them, as each is a"
                   + " method)",
-              name, config.strategy()));
+              name, config.strategy());
     }
     return UserClasses.call("mailbox", name, () -> provider.create(options));
   }

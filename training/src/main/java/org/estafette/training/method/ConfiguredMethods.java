@@ -199,12 +199,11 @@ public final class ConfiguredMethods {
     Optional<PortableOptimizer> source =
         MethodKind.GRADIENT.create(gradient, GradientSource::create);
     if (source.isPresent() && chosen.choosesGradients()) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.inner.gradient.source = %s with inner.optimizer = %s (expected source ="
                   + " backpropagation, or an optimizer that takes one gradient per step, such as"
                   + " sgd)",
-              gradient.name(), choice.name()));
+              gradient.name(), choice.name());
     }
     return source.<InnerOptimizer>map(own -> new EstimatedGradients(chosen, own)).orElse(chosen);
   }
@@ -218,11 +217,10 @@ public final class ConfiguredMethods {
     int period = optimizer(config).period();
     int steps = config.localSteps().count();
     if (config.inner().reset() && steps < period) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.inner.state = reset with local-steps.count = %d (expected at least %d, or"
                   + " state = keep: %s moves some parameters only every %d steps)",
-              steps, period, config.inner().optimizer().name(), period));
+              steps, period, config.inner().optimizer().name(), period);
     }
   }
 

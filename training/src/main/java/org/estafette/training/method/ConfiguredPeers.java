@@ -190,39 +190,35 @@ public final class ConfiguredPeers {
    */
   public static void check(RunConfig config) {
     if (config.shards().count() < config.workers().count()) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.shards.count = %s (expected at least workers.count = %s: without a server"
                   + " each worker has a shard of its own)",
-              config.shards().count(), config.workers().count()));
+              config.shards().count(), config.workers().count());
     }
     String section = config.strategyKind().toString();
     String method = kind(config).key();
     if (config.mailbox().isOfPeers() && !config.hasDefault(method)) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.%s = %s, with mailbox = %s (expected only one of them, as each is a"
                   + " method)",
-              method, config.peers().method().name(), config.mailbox().name()));
+              method, config.peers().method().name(), config.mailbox().name());
     }
     PeerProvider provider = provider(config);
     if (config.peers().overlap()
         && (config.peers().asynchronous() || !provider.paces().contains(Pace.OVERLAPPED))) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.%s.overlap = true (expected false, unless %s.asynchronous = false and %s ="
                   + " %s)",
-              section, section, method, methodsSupporting(config, Pace.OVERLAPPED)));
+              section, section, method, methodsSupporting(config, Pace.OVERLAPPED));
     }
     if (config.peers().asynchronous() && !provider.paces().contains(Pace.ASYNCHRONOUS)) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "estafette.%s = %s needs synchronous rounds; expected %s.asynchronous = false, or one"
                   + " of %s",
               method,
               provider.methodInfo().name(),
               section,
-              methodsSupporting(config, Pace.ASYNCHRONOUS)));
+              methodsSupporting(config, Pace.ASYNCHRONOUS));
     }
     if (config.peers().doubleTrees()) {
       checkDoubleTrees(config);

@@ -86,15 +86,13 @@ public final class FolderFormat {
       if (format == CURRENT) {
         return false;
       }
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "%s has format %s (expected at most %s): a later release has written this run;"
                   + " upgrade Estafette to open it",
-              file, format, CURRENT));
+              file, format, CURRENT);
     }
-    throw new ConfigException(
-        Texts.format(
+    throw ConfigException.formatted(
             "%s has format = %s (expected %s); put back the number that Estafette wrote",
-            file, number.render(ConfigRenderOptions.concise()), CURRENT));
+            file, number.render(ConfigRenderOptions.concise()), CURRENT);
   }
 }

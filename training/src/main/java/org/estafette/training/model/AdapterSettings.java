@@ -131,10 +131,9 @@ public final class AdapterSettings {
           TOKENS + " = " + tokens + " (expected numbers below " + form.vocabulary() + ")");
     }
     if (!tokens.isEmpty() && !ends.isEmpty()) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "%s with an adapter on %s (expected one of the two, since PEFT cannot load both)",
-              TOKENS, ends.getFirst()));
+              TOKENS, ends.getFirst());
     }
   }
 

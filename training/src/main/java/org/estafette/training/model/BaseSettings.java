@@ -98,13 +98,12 @@ public final class BaseSettings {
       return ""; // Reading the data for good will report it.
     }
     if (PortableTokenizer.isGarbledBeside(own, type) && !ModelFolder.hasAdapters(folder)) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "the tokenizer %s is no byte-level BPE, and Transformers reads every tokenizer as one"
                   + " beside a model of the type %s, so the trained model would get other tokens"
                   + " there (expected a byte-level BPE); make one with `tokenizer train`, or take a"
                   + " model of another type, such as llama",
-              tokenizer(config), type));
+              tokenizer(config), type);
     }
     return PortableTokenizer.beside(own, type).equals(own) ? "" : type;
   }

@@ -148,11 +148,10 @@ public final class ConfiguredModel implements AutoCloseable {
   }
 
   private static ConfigException tooLarge(ModelSection keys, long most) {
-    return new ConfigException(
-        Texts.format(
+    return ConfigException.formatted(
             "a tensor of the model is too large (expected at most %,d values); choose smaller sizes"
                 + " in model.%s, or a smaller --batch or --context",
-            most, keys.kind().name()));
+            most, keys.kind().name());
   }
 
   private static ModelProvider.Request request(

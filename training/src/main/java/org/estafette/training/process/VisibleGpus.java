@@ -86,8 +86,7 @@ record VisibleGpus(String kind, Map<String, String> environment) {
 
   private ConfigException notVisible(int index, String variable) {
     int count = cards(variable).size();
-    return new ConfigException(
-        Texts.format(
+    return ConfigException.formatted(
             "the device %s:%d is not among the GPUs of %s=%s (expected %s); change --device or that"
                 + " variable",
             kind,
@@ -96,6 +95,6 @@ record VisibleGpus(String kind, Map<String, String> environment) {
             value(variable),
             count == 0
                 ? "cpu, since none is visible"
-                : "at most " + kind + ":" + (count - 1) + ", since they are counted from 0"));
+                : "at most " + kind + ":" + (count - 1) + ", since they are counted from 0");
   }
 }

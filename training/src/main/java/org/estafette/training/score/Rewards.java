@@ -79,13 +79,12 @@ public final class Rewards implements Judge {
       if (problems.questions().stream().map(lack).noneMatch(String::isEmpty)) {
         Question first = problems.questions().getFirst();
         throw PlainCause.attach(
-            new ConfigException(
-                Texts.format(
+            ConfigException.formatted(
                     "--reward %s suits no problem: the expected answer in %s has %s (expected one"
                         + " to compare with); name its field with --fields completion=FIELD. Only"
                         + " FILE.py:FUNCTION and a regex:PATTERN without a capturing group need"
                         + " none",
-                    part.name(), VisibleText.of(first.place()), lack.apply(first))),
+                    part.name(), VisibleText.of(first.place()), lack.apply(first)),
             "a reward suits none of its problems");
       }
     }

@@ -84,10 +84,9 @@ public final class FaultPlanReader {
   static FaultPlan plan(Config config, String what) {
     for (String top : config.root().keySet()) {
       if (!top.equals("faults")) {
-        throw new ConfigException(
-            Texts.format(
+        throw ConfigException.formatted(
                 "unknown key %s (%s); a fault plan is a section 'faults { … }'",
-                top, config.root().get(top).origin().description()));
+                top, config.root().get(top).origin().description());
       }
     }
     if (!(config.root().get("faults") instanceof ConfigObject root)) {

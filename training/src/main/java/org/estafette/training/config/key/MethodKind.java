@@ -254,11 +254,10 @@ public final class MethodKind<P extends MethodProvider> {
         if (written.startsWith("org.estafette.")
             && written.equals(method.getClass().getName())
             && !typed.test(kind.key)) {
-          throw new ConfigException(
-              Texts.format(
+          throw ConfigException.formatted(
                   "the run has %s = %s (expected %s: an invited node takes a built-in method only"
                       + " by its name)",
-                  kind.key, written, method.methodInfo().name()));
+                  kind.key, written, method.methodInfo().name());
         }
       }
     }

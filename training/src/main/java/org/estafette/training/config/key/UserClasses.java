@@ -49,11 +49,10 @@ public final class UserClasses {
       throw new ConfigException(
           given + "; expected " + expected + "a class on the class path" + HELP);
     } catch (NoSuchMethodException | IllegalAccessException | InstantiationException e) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "%s cannot be instantiated; expected a public class, not abstract, with a public"
                   + " constructor (%s)",
-              given, names(parameters, ", ")));
+              given, names(parameters, ", "));
     } catch (InvocationTargetException e) {
       throw failed(given + ": its constructor failed", e.getCause());
     } catch (ExceptionInInitializerError e) {

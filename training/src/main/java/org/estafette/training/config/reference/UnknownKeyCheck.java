@@ -123,9 +123,8 @@ public final class UnknownKeyCheck {
     if (value == null || value instanceof ConfigObject) {
       return (ConfigObject) value;
     }
-    throw new ConfigException(
-        Texts.format(
+    throw ConfigException.formatted(
             "estafette = %s (%s): this key is a section, not a value",
-            value.render(), value.origin().description()));
+            value.render(), value.origin().description());
   }
 }

@@ -36,15 +36,14 @@ public final class Conflicts {
             .filter(key -> run.isSet(key) || run.isSet(ChosenMethods.asOption(key)))
             .findFirst()
             .ifPresent(key -> {
-              throw new ConfigException(
-                  Texts.format(
+              throw ConfigException.formatted(
                       "%s is set, but the recipe adaptive has %s = %s, which has no such option"
                           + " (expected %s = %s as well, or another recipe)",
                       key,
                       options.method(),
                       method.value().unwrapped(),
                       options.method(),
-                      options.having()));
+                      options.having());
             });
       }
     }

@@ -43,11 +43,10 @@ final class MailboxRules {
     // it.
     boolean added = begun != null && !names(new Draft(situation, begun), NESTEROV);
     if (names(run, NESTEROV) && run.isSet(MAILBOX) && added && !run.is(RULE, NESTEROV)) {
-      throw new ConfigException(
-          Texts.format(
+      throw ConfigException.formatted(
               "mailbox = %s with %s = %s (expected %s, the method of that mailbox); leave out"
                   + " mailbox to train with %3$s",
-              NESTEROV, RULE, run.text(RULE), NESTEROV));
+              NESTEROV, RULE, run.text(RULE), NESTEROV);
     }
     return all;
   }

@@ -73,11 +73,10 @@ final class Recipes {
     if (key.equals(TUNING) || key.equals(STRATEGY)) {
       String given = run.values().get(key.equals(TUNING) ? RunKeys.TUNING : RunKeys.STRATEGY);
       if (!given.equalsIgnoreCase(String.valueOf(own.unwrapped()))) {
-        throw new ConfigException(
-            Texts.format(
+        throw ConfigException.formatted(
                 "%s = %s with recipe = %s (expected %s, as in that recipe); leave out one of the"
                     + " two",
-                key, given, name, own.unwrapped()));
+                key, given, name, own.unwrapped());
       }
     }
     return false;

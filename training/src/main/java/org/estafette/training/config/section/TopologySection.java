@@ -77,12 +77,11 @@ public record TopologySection(
     for (int place = 0; place < places.size(); place++) {
       int first = places.indexOf(places.get(place));
       if (first != place) {
-        throw new ConfigException(
-            Texts.format(
+        throw ConfigException.formatted(
                 "estafette.topology.places names %s for the places %s and %s (expected one place"
                     + " for each node); give every node a --key of its own, and call the workers of"
                     + " one node KEY-0, KEY-1, …",
-                places.get(place), first, place));
+                places.get(place), first, place);
       }
     }
     return places;

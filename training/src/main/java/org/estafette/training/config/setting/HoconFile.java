@@ -97,11 +97,10 @@ public final class HoconFile {
   }
 
   private static ConfigException notPlain(String what, String found) {
-    return new ConfigException(
-        Texts.format(
+    return ConfigException.formatted(
             "%s has %s (expected plain values); no release of Estafette sends that, so do not join"
                 + " this run",
-            what, found));
+            what, found);
   }
 
   /** The library follows each kind of include itself unless the includer has its interface. */
