@@ -308,7 +308,8 @@ final class PromisesTest {
               null,
               peers ? new PeerRecorder(events::add) : HistoryListener.NONE,
               start,
-              () -> new MarkingTrainer(parts, trained))) {
+              () -> new MarkingTrainer(parts, trained),
+              false)) {
         run.start();
         for (int leaves = disturbed && !regions ? random.nextInt(3) : 0; leaves > 0; leaves--) {
           runFor(run, random.nextDouble(15));

@@ -36,20 +36,13 @@ public final class ChangeableKeys {
     if (KEYS.contains(path)) {
       return path;
     }
-    boolean known = ConfigReader.reference().hasPathOrNull("estafette." + safe(path));
-    throw new ConfigException(
-        (known ? "key " : "unknown key ")
-            + path
-            + (known ? " cannot be changed during a run" : "")
-            + "; the closest key that can be changed is "
-            + UnknownKeyCheck.nearest(path, KEYS)
-            + " (expected one of "
-            + list()
-            + ")");
-  }
-
-  /** Text that is not a valid path is replaced by one that matches no key. */
-  private static String safe(String path) {
-    return path.matches("[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*") ? path : "-";
+    boolean known =
+        path.matches("[\\w-]+(\\.[\\w-]+)*")
+            && ConfigReader.reference().hasPathOrNull("estafette." + path);
+    throw ConfigException.formatted(
+        "%s; the closest key that can be changed is %s (expected one of %s)",
+        known ? "key " + path + " cannot be changed during a run" : "unknown key " + path,
+        UnknownKeyCheck.nearest(path, KEYS),
+        list());
   }
 }

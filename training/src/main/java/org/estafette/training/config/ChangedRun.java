@@ -72,8 +72,7 @@ final class ChangedRun {
     }
     Config former = Reference.allDefaults(all);
     List<String> options =
-        kind.methods().find(String.valueOf(changes.get(kind.key()).value().unwrapped())).stream()
-            .flatMap(method -> method.methodInfo().options().stream())
+        kind.optionsOf(String.valueOf(changes.get(kind.key()).value().unwrapped())).stream()
             .map(option -> kind.section() + "." + option.name())
             .toList();
     return run.filter(s -> !options.contains(s.key()) || !has(former, s));

@@ -35,12 +35,8 @@ public record ChangedSetting(String key, String value, String defaultValue, bool
       ConfigValue before = defaults.hasPathOrNull(path) ? defaults.getValue(path) : null;
       if (!e.getValue().equals(before) && !path.equals(ROOT + ".tuning")) {
         String key = path.substring(ROOT.length() + 1);
-        changed.add(
-            new ChangedSetting(
-                key,
-                text(e.getValue()),
-                before == null ? "" : text(before),
-                run.get(key).isTuned()));
+        String usual = before == null ? "" : text(before);
+        changed.add(new ChangedSetting(key, text(e.getValue()), usual, run.get(key).isTuned()));
       }
     }
     changed.sort(Comparator.comparing(ChangedSetting::key));

@@ -16,9 +16,9 @@ public final class ChannelTerm {
   public static boolean hasFixedTerm(RunConfig config) {
     return config.isSet(ChannelSection.TERM.name())
         || !config.hasDefault(ChannelSection.TERM.name())
-        || Extensions.all(SectionProvider.class).stream()
-            .anyMatch(
-                extension -> extension.sendsOtherTensors(DeclaredKeys.reader(config.source())));
+        || Extensions.any(
+            SectionProvider.class,
+            extension -> extension.sendsOtherTensors(DeclaredKeys.reader(config.source())));
   }
 
   /** The term for vectors of that size. Half a term may be in flight, which is then two of them. */

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.util.Map;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.reference.Reference;
 import org.estafette.training.config.reference.UnknownKeyCheck;
@@ -44,10 +43,7 @@ public final class ConfigReader {
   public static Settings set(Map<String, String> pairs) {
     Settings all = Settings.NONE;
     for (Map.Entry<String, String> e : pairs.entrySet()) {
-      String key =
-          e.getKey().startsWith("akka.")
-              ? e.getKey()
-              : ROOT + "." + e.getKey().replaceFirst("^estafette\\.", "");
+      String key = e.getKey().startsWith("akka.") ? e.getKey() : ROOT + "." + shortName(e.getKey());
       all = Settings.of(value(key, e.getValue()), Source.USER).over(all);
     }
     if (all.has(DataSection.READING)) {
@@ -111,8 +107,8 @@ public final class ConfigReader {
     for (String top : own.root().keySet()) {
       if (!top.equals(ROOT) && !top.equals("akka")) {
         throw ConfigException.formatted(
-                "unknown key %s (%s); a run's keys belong in the section 'estafette { … }'",
-                top, own.root().get(top).origin().description());
+            "unknown key %s (%s); a run's keys belong in the section 'estafette { … }'",
+            top, own.root().get(top).origin().description());
       }
     }
     Settings all = Settings.of(own, ofRun ? Source.BEGUN_RUN : Source.USER);
@@ -147,7 +143,7 @@ public final class ConfigReader {
   }
 
   private static Config value(String key, String text) {
-    String origin = "--set " + key.replaceFirst("^estafette\\.", "");
+    String origin = "--set " + shortName(key);
     checkKeySyntax(key, origin + "=" + text);
     // Paths and other plain words with special characters are taken literally: HOCON would treat
     // "//" and "#" as the beginning of a comment and drop the rest.

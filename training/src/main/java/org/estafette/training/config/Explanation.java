@@ -50,23 +50,15 @@ public final class Explanation {
     lines.add(key + " = " + shown(key, setting.value()));
     lines.add("  from      " + source(setting));
     reason(setting).ifPresent(why -> lines.add("  why       " + why));
-    setting
-        .history()
-        .skip(1)
-        .forEach(s ->
-            lines.add(
-                "  replaces  "
-                    + shown(key, s.value())
-                    + " from "
-                    + source(s)
-                    + reason(s).map(why -> ": " + why).orElse("")));
-    config
-        .settings()
-        .in(ChosenMethods.asOption(key))
-        .filter(s -> !s.key().equals(key))
-        .forEach(s ->
-            lines.add(
-                "  yields to " + s.key() + " = " + shown(key, s.value()) + " from " + source(s)));
+    for (Setting earlier : setting.history().skip(1).toList()) {
+      String why = reason(earlier).map(text -> ": " + text).orElse("");
+      lines.add("  replaces  " + withSource(key, earlier) + why);
+    }
+    for (Setting option : config.settings().in(ChosenMethods.asOption(key)).toList()) {
+      if (!option.key().equals(key)) {
+        lines.add("  yields to " + option.key() + " = " + withSource(key, option));
+      }
+    }
     String path = Settings.ROOT + key;
     if (Reference.CONFIG.hasPath(path)) {
       if (!config.hasDefault(key)) {
@@ -80,6 +72,10 @@ public final class Explanation {
       }
     }
     return lines;
+  }
+
+  private static String withSource(String key, Setting setting) {
+    return shown(key, setting.value()) + " from " + source(setting);
   }
 
   private static String source(Setting setting) {

@@ -149,12 +149,12 @@ public final class NodeSettings {
       return;
     }
     String shown = theirs.isEmpty() ? "none" : VisibleText.of(theirs);
-    if (Extensions.all(SectionProvider.class).stream().anyMatch(one -> one.mustAgree(key))) {
+    if (Extensions.any(SectionProvider.class, one -> one.mustAgree(key))) {
       // To go on would send what its owner may believe to be protected.
       throw ConfigException.formatted(
-              "this node sets %s = %s (expected %s, as in the run): %s, so leave it out or have the"
-                  + " run started with it",
-              key, own, shown, why);
+          "this node sets %s = %s (expected %s, as in the run): %s, so leave it out or have the"
+              + " run started with it",
+          key, own, shown, why);
     }
     cautions.accept(
         Notice.caution(key + " = " + own + " is not used: " + why + "; the run has " + shown));

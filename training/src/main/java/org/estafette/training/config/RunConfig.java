@@ -193,7 +193,7 @@ public record RunConfig(
 
   /** Whether tuning chose the training settings that the user left unset. */
   public boolean tuned() {
-    return source().getString("estafette.tuning").equals("on");
+    return text("tuning").equals("on");
   }
 
   /** The name of what workers without a server run. */
@@ -215,18 +215,13 @@ public record RunConfig(
               + Extensions.all(SectionProvider.class).stream()
                   .map(extension -> extension.inWords(DeclaredKeys.reader(source())))
                   .collect(Collectors.joining());
-      case RELAY ->
+      case RELAY, GOSSIP ->
           (peers.asynchronous() ? "async " : "")
-              + "relay "
+              + strategyKind
+              + " "
               + peerMethod()
               + ", "
               + (peers.doubleTrees() ? "double " : "")
-              + ownGraph().orElse(topology.kind());
-      case GOSSIP ->
-          (peers.asynchronous() ? "async " : "")
-              + "gossip "
-              + peerMethod()
-              + ", "
               + ownGraph().orElse(topology.kind());
     };
   }
@@ -262,6 +257,11 @@ public record RunConfig(
   /** The {@linkplain #fixedIn fixed} settings whose values differ from the defaults. */
   public Stream<Setting> changedIn(String section) {
     return fixedIn(section).filter(setting -> !hasDefault(setting.key()));
+  }
+
+  /** The text at a key relative to {@code estafette}. */
+  public String text(String key) {
+    return source().getString("estafette." + key);
   }
 
   /** The number at a key relative to {@code estafette}. */

@@ -132,8 +132,8 @@ public final class ConfiguredLoss {
       Model result = UserClasses.call(MethodKind.LOSS.key(), choice.name(), wrapper);
       if (!result.layout().equals(model.layout())) {
         throw ConfigException.formatted(
-                "%s = %s made a model with %s (expected %s)",
-                KEY, choice.name(), result.layout(), model.layout());
+            "%s = %s made a model with %s (expected %s)",
+            KEY, choice.name(), result.layout(), model.layout());
       }
       return result;
     } catch (RuntimeException e) {

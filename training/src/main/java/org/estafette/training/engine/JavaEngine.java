@@ -24,7 +24,6 @@ import org.estafette.memory.CoverageBytes;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
@@ -88,9 +87,9 @@ public class JavaEngine implements Engine {
       }
       if (!model.trainsWithoutBackwardPass()) {
         throw ConfigException.formatted(
-                "estafette.inner.gradient.source = %s with model.kind = %s (expected mlp, or a"
-                    + " model of your own that learns without a backward pass)",
-                gradient.name(), config.model().kind().name());
+            "estafette.inner.gradient.source = %s with model.kind = %s (expected mlp, or a"
+                + " model of your own that learns without a backward pass)",
+            gradient.name(), config.model().kind().name());
       }
     }
   }
@@ -253,14 +252,9 @@ public class JavaEngine implements Engine {
 
   /** What a worker holds, activations included. */
   protected Footprint workerFootprint() {
-    Footprint trainer =
-        trainerFootprint(models, copiesDuringSteps(0))
-            .plus(
-                Footprint.of(
-                    WORKER,
-                    "KV cache of the answers",
-                    Place.DEVICE,
-                    Float.BYTES * models.cacheElements()));
+    Footprint trainer = trainerFootprint(models, copiesDuringSteps(0));
+    long cache = Float.BYTES * models.cacheElements();
+    trainer = trainer.plus(Footprint.of(WORKER, "KV cache of the answers", Place.DEVICE, cache));
     long vector = Float.BYTES * setup.model().layout().length();
     return feed.keepsLocalModel()
         ? trainer.plus(Footprint.of(WORKER, "local model of the curriculum", Place.DEVICE, vector))
@@ -296,12 +290,11 @@ public class JavaEngine implements Engine {
   private long heldOutCacheElements(Model probe, ExampleDataset problems) {
     List<Example> heldOut = problems.examples().validation();
     AnswerLimit limit = AnswerLimit.of(config, problems.tokenizer());
+    int context = config.model().context();
     int longest =
         heldOut.stream()
             .mapToInt(each -> each.answerStart() + limit.tokens(each.counted()))
-            .map(usual ->
-                Math.max(
-                    usual, Math.min(usual + limit.reasoningTokens(), config.model().context())))
+            .map(usual -> Math.max(usual, Math.min(usual + limit.reasoningTokens(), context)))
             .max()
             .orElse(1);
     return Generator.cacheElements(

@@ -176,13 +176,8 @@ public final class JavaModels implements AutoCloseable {
             && setup.plan().config().model().recompute().isEmpty()
             && recompute.compareAndSet(false, true);
     if (begins) {
-      setup
-          .notices()
-          .accept(
-              Notice.of(
-                  Label.MEMORY,
-                  "is short: activations are recomputed in the backward pass"
-                      + " (model.recompute)"));
+      String text = "is short: activations are recomputed in the backward pass (model.recompute)";
+      setup.notices().accept(Notice.of(Label.MEMORY, text));
     }
     return begins;
   }

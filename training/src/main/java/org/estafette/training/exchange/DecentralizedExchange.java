@@ -301,7 +301,6 @@ public final class DecentralizedExchange extends Exchange {
     // exchanges arrive. With fewer buffers, it could block the message that it is waiting for. The
     // port allocates buffers only on demand.
 
-    // It makes only the vectors that it needs.
     int workers = Math.max(LARGE_GRAPH, config.workers().count());
     return port(
         local, served, Math.max(neighbours(), 2 + ConfiguredPeers.maxNeighbours(config, workers)));
@@ -310,7 +309,7 @@ public final class DecentralizedExchange extends Exchange {
   private PortPlan port(int local, int served, long most) {
     long all = PER_NEIGHBOUR * most * local + served + 2L;
     return PortPlan.holding((int) Math.min(Integer.MAX_VALUE, all))
-        .withSpares(setup().plan(), local, 1);
+        .withSpares(setup().plan(), local);
   }
 
   /** The most workers that one worker hears from. */

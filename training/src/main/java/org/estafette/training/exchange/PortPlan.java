@@ -59,13 +59,13 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int 
   }
 
   /**
-   * This plan with {@code each} spare vectors per worker. The built-in engine gets none: its push
-   * reuses the gradient's memory, and page faults cost little beside its long steps.
+   * This plan with a spare vector for each worker. The built-in engine gets none: its push reuses
+   * the gradient's memory, and page faults cost little beside its long steps.
    */
-  PortPlan withSpares(RunPlan plan, int workers, int each) {
+  PortPlan withSpares(RunPlan plan, int workers) {
     boolean builtIn = plan.engine() != EngineKind.TORCH && plan.engine() != EngineKind.SCRIPT;
     return new PortPlan(
-        capacity, takesTurns, handsOver, builtIn && workers > 0 ? 0 : Math.max(1, workers * each));
+        capacity, takesTurns, handsOver, builtIn && workers > 0 ? 0 : Math.max(1, workers));
   }
 
   /**
@@ -78,7 +78,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int 
   static PortPlan withServer(RunPlan plan, long vectorBytes, int local, int served) {
     RunConfig config = plan.config();
     if (served == 0) {
-      return holding(2 * local + 1).withSpares(plan, local, 1);
+      return holding(2 * local + 1).withSpares(plan, local);
     }
     // A user's server or mailbox may wait for several pushes, and a user's worker may change an
     // answer.
@@ -97,7 +97,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver, int 
         config.synchronous() || ConfiguredMailbox.hasOwnMethod(config)
             ? new PortPlan(Integer.MAX_VALUE, false, handsOver, 0)
             : new PortPlan(2 * served + 2, takesTurns, handsOver, 0);
-    return port.withSpares(plan, local, 1);
+    return port.withSpares(plan, local);
   }
 
   private static boolean changesPushes(RunPlan plan) {

@@ -31,13 +31,11 @@ record WorkerFootprint(Exchange.Setup setup, Engine.Site site) {
     // GPU's memory.
     int overlapped =
         !overlaps ? 0 : (codec.keepsAnswer() ? 1 : 0) + (site != Engine.Site.GPU ? 1 : 0);
+    int initial = slowLink && setup.codecs().computesInitialAdapters() ? 1 : 0;
     Footprint all =
         vectors("start of the round", starts + overlapped)
             .plus(push(overlaps))
-            .plus(
-                vectors(
-                    "initial adapters",
-                    slowLink && setup.codecs().computesInitialAdapters() ? 1 : 0));
+            .plus(vectors("initial adapters", initial));
     for (Map.Entry<String, Long> own : kept.entrySet()) {
       all = all.plus(Footprint.of(HOLDER, own.getKey(), Place.HOST, own.getValue()));
     }

@@ -21,9 +21,7 @@ import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.train.CurriculumBatches;
 import org.estafette.algorithm.train.DataTransform;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
-import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.UserClasses;
 import org.estafette.training.config.setting.ConfigException;
@@ -73,22 +71,17 @@ public final class Feed {
     DataOrder order = ConfiguredMethods.order(config);
     this.curriculum = order instanceof Curriculum chosen ? chosen : null;
 
-    if (curriculum != null && ChosenSamples.of(dataset).isEmpty()) {
-      throw ignored(config, "data.order", "whose samples cannot be indexed (expected shuffled)");
-    }
     boolean arranged = !(order instanceof ShuffledOrder) && curriculum == null;
-    if (arranged && !countsEpochs(dataset)) {
-      throw ignored(config, "data.order", "whose samples cannot be indexed (expected shuffled)");
+    if ((curriculum != null && ChosenSamples.of(dataset).isEmpty())
+        || (arranged && !countsEpochs(dataset))) {
+      throw ignoredOrder(config, "whose samples cannot be indexed (expected shuffled)");
     }
     if (order.comparesLengths() && dataset instanceof IndexedDataset) {
-      throw ignored(config, "data.order", "whose samples are equally long (expected chats)");
+      throw ignoredOrder(config, "whose samples are equally long (expected chats)");
     }
-    MethodChoice choice = config.data().transform();
     this.transforms =
-        MethodKind.TRANSFORM.make(
-            choice,
-            provider ->
-                provider.forWorkers(dataset, MethodKind.TRANSFORM.values(choice, provider)));
+        MethodKind.TRANSFORM.create(
+            config.data().transform(), (provider, values) -> provider.forWorkers(dataset, values));
     transform(); // A transform that does not suit the data is refused before anything is started.
     if (dataset instanceof CountedEpochs epochs) {
       this.counted = epochs;
@@ -103,10 +96,10 @@ public final class Feed {
             : new StepBudget(config, run);
   }
 
-  private static ConfigException ignored(RunConfig config, String key, String why) {
+  private static ConfigException ignoredOrder(RunConfig config, String why) {
     return ConfigException.formatted(
-            "estafette.%s = %s with data of kind %s, %s",
-            key, config.source().getString("estafette." + key), config.data().kind().name(), why);
+        "estafette.data.order = %s with data of kind %s, %s",
+        config.text("data.order"), config.data().kind().name(), why);
   }
 
   static boolean countsEpochs(Dataset dataset) {
@@ -247,13 +240,9 @@ public final class Feed {
    * to}, for data that consists of examples.
    */
   public int[] examples(int index, int shard, long step, int from, int to) {
-    return ((ExampleDataset) dataset)
-        .samples(
-            shardOfData(index, shard),
-            stepOfData(shard, step),
-            config.model().stepBatch(),
-            from,
-            to);
+    ExampleDataset data = (ExampleDataset) dataset;
+    int batch = config.model().stepBatch();
+    return data.samples(shardOfData(index, shard), stepOfData(shard, step), batch, from, to);
   }
 
   /** The number of tokens of such an example. */

@@ -91,11 +91,8 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
       if (asked) {
         throw new ConfigException(conflict.get().message());
       }
-      opener
-          .notices()
-          .accept(
-              ResumedEpochs.caution(
-                  conflict.get().against(FeedKind.EPOCHS, config) + "; the run goes on by tokens"));
+      String obstacle = conflict.get().against(FeedKind.EPOCHS, config);
+      opener.notices().accept(ResumedEpochs.caution(obstacle + "; the run goes on by tokens"));
       RunConfig byTokens = byTokens(config);
       return new SettledData(byTokens, opener.open(byTokens, null, false));
     }
@@ -110,11 +107,9 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
               + " (expected no change): a run by epochs would repeat some samples and leave out"
               + " others; to change it, start a new run from the checkpoint with --model");
     }
-    if (change.isPresent()) {
-      opener
-          .notices()
-          .accept(ResumedEpochs.caution(change.get() + ": some samples are repeated or left out"));
-    }
+    change
+        .map(what -> ResumedEpochs.caution(what + ": some samples are repeated or left out"))
+        .ifPresent(opener.notices());
     double epochs = asked ? config.epochs().of(size) : before.epochs().count();
     SettledData data =
         new SettledData(config.with(changed(config, passes(config, epochs, size))), dataset);
@@ -143,7 +138,7 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     first = first.with(columns);
     Dataset read = opener.open(first, null, false);
     Settings counting = read instanceof StreamedText text ? counting(first, text) : Settings.NONE;
-    if (counting.all().findAny().isPresent()) {
+    if (!counting.isEmpty()) {
       columns = counting.over(columns);
       first = first.with(columns);
       StreamedCorpus.close(read);
@@ -250,9 +245,9 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
     }
     if (!counts && !config.epochs().automatic() && plan.feed() instanceof FeedKind) {
       throw ConfigException.formatted(
-              "estafette.epochs = %s with data of kind %s, whose samples cannot be"
-                  + " indexed (expected the run's length as --tokens N)",
-              config.source().getAnyRef("estafette.epochs"), config.data().kind().name());
+          "estafette.epochs = %s with data of kind %s, whose samples cannot be"
+              + " indexed (expected the run's length as --tokens N)",
+          config.source().getAnyRef("estafette.epochs"), config.data().kind().name());
     }
     long tokens = size == 0 ? config.tokens() : (long) Math.ceil(epochs.of(size) * size);
     return (counts
@@ -266,16 +261,12 @@ public record SettledData(RunConfig config, Dataset dataset, @Nullable RunData r
   }
 
   private static Settings passes(RunConfig config, double epochs, long size) {
-    if (config.epochs().automatic()) {
-      return sized(size)
-          .withDerived(
-              "epochs",
-              epochs,
-              config.rewards().enabled()
-                  ? "each problem is used once"
-                  : "small data gets more passes than large data");
-    }
-    return sized(size).withDerived("epochs", epochs, "the passes that were asked for");
+    String byDefault =
+        config.rewards().enabled()
+            ? "each problem is used once"
+            : "small data gets more passes than large data";
+    String why = config.epochs().automatic() ? byDefault : "the passes that were asked for";
+    return sized(size).withDerived("epochs", epochs, why);
   }
 
   /** A value that stays the same keeps its source. */

@@ -12,7 +12,6 @@ import org.estafette.algorithm.ledger.Loop;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.pace.BatchSize;
 import org.estafette.algorithm.server.ServerState;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.Epochs;
 import org.estafette.training.config.setting.ConfigException;
@@ -174,9 +173,9 @@ public final class StepBudget {
   private static ConfigException tooLarge(
       int count, String samples, int each, String parts, String otherRemedy) {
     return ConfigException.formatted(
-            "a step of %,d %s with %,d %s each does not fit into memory (expected a much smaller"
-                + " --batch or %s)",
-            count, samples, each, parts, otherRemedy);
+        "a step of %,d %s with %,d %s each does not fit into memory (expected a much smaller"
+            + " --batch or %s)",
+        count, samples, each, parts, otherRemedy);
   }
 
   private double meanTokens(Dataset dataset) {

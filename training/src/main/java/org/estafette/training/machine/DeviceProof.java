@@ -136,7 +136,7 @@ public final class DeviceProof {
    * passed on and not remembered: a GPU that is full today may be free tomorrow.
    */
   public Verdict proveAnew() {
-    ProofModel model = new ProofModel();
+    ProofModel model = ProofModel.small();
     Float32Vector gradient = Float32Vector.allocate(model.parameters().length());
     double loss = candidate.lossAndGradient(model, gradient);
     Float32Vector expected = Float32Vector.allocate(gradient.length());

@@ -35,8 +35,21 @@ import org.estafette.notice.Texts;
  * What a device computes for its {@link DeviceProof}: one step of a fine-tune in miniature. It is a
  * Llama with grouped queries, a base in bfloat16 and adapters, on packed examples. All numbers come
  * from a seed, and are the same on every machine.
+ *
+ * @param base the frozen weights, whose names are also those of transformers
+ * @param parameters of the adapters; not to be changed. No matrix is zero, so each has a gradient
+ * @param batch packed examples with ignored targets and padding; not to be changed
+ * @param cost its sizes, by which its speed is converted to another model's
+ * @param timer gives the seconds of a step
  */
-public final class ProofModel {
+public record ProofModel(
+    ModelArchitecture architecture,
+    StoredWeights base,
+    LoraLayout adapters,
+    Float32Vector parameters,
+    Batch.Tokens batch,
+    TokenCost cost,
+    ToDoubleFunction<Runnable> timer) {
   /** Change it with anything else here, so that remembered verdicts expire. */
   private static final long SEED = 1;
 
@@ -52,39 +65,28 @@ public final class ProofModel {
   /** Long enough for the JVM to compile the kernels, and for a GPU to raise its clock. */
   private static final long TIMED_NANOS = 3_000_000_000L;
 
-  private final ModelArchitecture architecture;
-  private final StoredWeights base;
-  private final LoraLayout adapters;
-  private final Float32Vector parameters;
-  private final Batch.Tokens batch;
-  private final TokenCost cost;
-  private final ToDoubleFunction<Runnable> timer;
-
   /** Its heads are wide enough for the tensor cores, and one example exceeds a tile of theirs. */
-  ProofModel() {
-    this(
+  static ProofModel small() {
+    return of(
         128, 192, 32, List.of(List.of(71, 25), List.of(9, 30, 18)), ProofModel::fastestInFixedTime);
   }
 
-  /**
-   * @param examples the lengths of those in each sequence; the first sequence has no padding
-   * @param timer gives the seconds of a step
-   */
-  private ProofModel(
+  /** {@code examples} are the lengths of those in each sequence; the first has no padding. */
+  private static ProofModel of(
       int width,
       int inner,
       int head,
       List<List<Integer>> examples,
       ToDoubleFunction<Runnable> timer) {
-    this.timer = timer;
-    this.architecture =
+    ModelArchitecture architecture =
         ModelArchitecture.parse(Texts.format(CONFIG, width, inner, width / head, head));
     Layout layout = architecture.layout();
-    this.base = base(layout);
-    this.adapters = new LoraLayout(new LoraConfig(8, 16, List.of(LoraConfig.ALL)), layout, false);
-    this.parameters = random(adapters.adapters(), 0.25, SEED + 1);
-    this.batch = packs(architecture.vocabulary(), examples);
-    this.cost =
+
+    LoraLayout adapters =
+        new LoraLayout(new LoraConfig(8, 16, List.of(LoraConfig.ALL)), layout, false);
+    Float32Vector parameters = random(adapters.adapters(), 0.25, SEED + 1);
+    Batch.Tokens batch = packs(architecture.vocabulary(), examples);
+    TokenCost cost =
         new TokenCost(
             width,
             head,
@@ -93,11 +95,12 @@ public final class ProofModel {
             adapters.adapters().parameters(),
             architecture.vocabulary(),
             batch.length());
+    return new ProofModel(architecture, frozen(layout), adapters, parameters, batch, cost, timer);
   }
 
   /** A model of 6 million parameters for timing. A GPU gets a batch that keeps it busy. */
   public static ProofModel forSpeed(boolean gpu) {
-    return new ProofModel(
+    return of(
         512,
         1536,
         64,
@@ -119,17 +122,12 @@ public final class ProofModel {
     // More tokens make up for narrower blocks, so that an operation is as large as in the run.
     double wider = (double) run.width() / width;
     int all = (int) Math.min(tokens * wider * wider, gpu ? 8192 : 512);
-    return new ProofModel(
+    return of(
         width,
         3 * width,
         head,
         Collections.nCopies(Math.max(1, all / length), List.of(length)),
         step -> SettledTime.of(step, seconds));
-  }
-
-  /** Its sizes, by which its speed is converted to another model's. */
-  public TokenCost cost() {
-    return cost;
   }
 
   /**
@@ -152,29 +150,6 @@ public final class ProofModel {
       fastest = Math.min(fastest, now - before);
     }
     return Math.max(1, fastest) / 1e9;
-  }
-
-  public ModelArchitecture architecture() {
-    return architecture;
-  }
-
-  /** The frozen weights. Their names are also those of transformers. */
-  public StoredWeights base() {
-    return base;
-  }
-
-  public LoraLayout adapters() {
-    return adapters;
-  }
-
-  /** The adapters' values; not to be changed. No matrix is zero, so each has a gradient. */
-  public Float32Vector parameters() {
-    return parameters;
-  }
-
-  /** Packed examples with ignored targets and padding; not to be changed. */
-  public Batch.Tokens batch() {
-    return batch;
   }
 
   /** The mean loss and its gradient, as the built-in engine computes them on that device. */
@@ -229,7 +204,7 @@ public final class ProofModel {
     return values;
   }
 
-  private static StoredWeights base(Layout layout) {
+  private static StoredWeights frozen(Layout layout) {
     Float32Vector wide = random(layout, 1, SEED);
     return new StoredWeights(
         layout,

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.device.Devices;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.kernel.GemmProviders;
@@ -20,8 +21,7 @@ import org.estafette.training.plan.EngineKind;
 import org.estafette.training.python.Gpus;
 
 /**
- * How many workers a machine starts if the user does not say. Memory may {@linkplain MemoryFit
- * lower} the number later.
+ * How many workers a machine starts if the user does not say. Memory may lower the number later.
  *
  * @param reason for users; empty if the number is just the default
  */
@@ -99,8 +99,7 @@ public record WorkerChoice(int count, String reason) {
     return EngineKind.of(config) == EngineKind.SCRIPT
         || Stream.concat(
                 ABOUT_WORKERS.stream(),
-                Extensions.all(SectionProvider.class).stream()
-                    .flatMap(extension -> extension.aboutWorkers().stream()))
+                Extensions.gather(SectionProvider.class, SectionProvider::aboutWorkers))
             .flatMap(config::changedIn)
             .findAny()
             .isPresent();
@@ -202,15 +201,11 @@ public record WorkerChoice(int count, String reason) {
   /** Whether the model is known to keep several threads busy. */
   public static boolean isLarge(RunConfig config) {
     String architecture = BaseSettings.architecture(config);
+    if (!architecture.isEmpty()) {
+      return ModelArchitecture.parse(architecture).width() >= LARGE;
+    }
     MethodChoice kind = config.model().kind();
-    int width =
-        architecture.isEmpty()
-            ? MethodKind.MODEL
-                .methods()
-                .find(kind.name())
-                .map(m -> m.width(kind.values()))
-                .orElse(0)
-            : ModelArchitecture.parse(architecture).width();
-    return width >= LARGE;
+    Optional<ModelProvider> model = MethodKind.MODEL.methods().find(kind.name());
+    return model.isPresent() && model.get().width(kind.values()) >= LARGE;
   }
 }

@@ -22,7 +22,6 @@ import org.estafette.algorithm.server.encoding.EncodingWorker.Room;
 import org.estafette.device.CodecOps;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
@@ -105,19 +104,10 @@ public final class ConfiguredCodecs {
 
   /** The same for a server whose workers may exchange directly. */
   public Server direct(Server plain, long run) {
-    return new EncodingServer(
-        plain,
-        this::answers,
-        initial,
-        parameters(),
-        new DirectRounds(
-            run,
-            layout,
-            config.seed(),
-            plain,
-            config.exchange().route() == ExchangeSection.Route.DIRECT
-                ? DirectPlan.alwaysDirect()
-                : DirectPlan.fasterWay()));
+    boolean always = config.exchange().route() == ExchangeSection.Route.DIRECT;
+    DirectPlan plan = always ? DirectPlan.alwaysDirect() : DirectPlan.fasterWay();
+    DirectRounds rounds = new DirectRounds(run, layout, config.seed(), plain, plan);
+    return new EncodingServer(plain, this::answers, initial, parameters(), rounds);
   }
 
   /** Lets a worker that encodes its pushes exchange them directly. Any other is left unchanged. */
@@ -210,7 +200,7 @@ public final class ConfiguredCodecs {
 
   private ConfigException invalidFeedback(String given, String why) {
     return ConfigException.formatted(
-            "estafette.exchange.error-feedback = %s with codec %s (expected auto): %s",
-            given, choice.name(), why);
+        "estafette.exchange.error-feedback = %s with codec %s (expected auto): %s",
+        given, choice.name(), why);
   }
 }

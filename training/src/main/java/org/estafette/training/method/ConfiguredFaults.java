@@ -36,15 +36,10 @@ public final class ConfiguredFaults {
     IntStream.range(0, workers).forEach(slot -> names.add(PeerId.worker(slot).toString()));
     for (String name : plan.all().flatMap(fault -> FaultKind.names(fault).stream()).toList()) {
       if (!names.contains(name)) {
-        throw new ConfigException(
-            "a fault names "
-                + name
-                + ", which this simulation never has (expected "
-                + (server ? "server, or " : "")
-                + (workers > 1 ? "worker-0 to " : "")
-                + "worker-"
-                + Math.max(0, workers - 1)
-                + ")");
+        String first = (server ? "server, or " : "") + (workers > 1 ? "worker-0 to " : "");
+        throw ConfigException.formatted(
+            "a fault names %s, which this simulation never has (expected %sworker-%d)",
+            name, first, Math.max(0, workers - 1));
       }
     }
   }

@@ -153,8 +153,8 @@ public final class ConfiguredGraph {
       case Advice.Warning w -> notices.accept(Notice.caution(w.reason() + "; " + w.remedy()));
       case Advice.Refused r ->
           throw ConfigException.formatted(
-                  "%s of %s workers cannot start: %s. Remedy: %s",
-                  config.strategy(), config.workers().count(), r.reason(), r.remedy());
+              "%s of %s workers cannot start: %s. Remedy: %s",
+              config.strategy(), config.workers().count(), r.reason(), r.remedy());
     }
   }
 

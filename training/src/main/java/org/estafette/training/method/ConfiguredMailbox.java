@@ -7,7 +7,6 @@ import org.estafette.algorithm.mailbox.MailboxProvider;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.key.UserClasses;
@@ -45,9 +44,9 @@ public final class ConfiguredMailbox {
     String name = name(config);
     if (config.mailbox().isOfPeers() && !config.withoutServer()) {
       throw ConfigException.formatted(
-              "estafette.mailbox = %s, with strategy = %s (expected gossip or relay: a PeerMailbox"
-                  + " runs in workers without a server)",
-              name, config.strategy());
+          "estafette.mailbox = %s, with strategy = %s (expected gossip or relay: a PeerMailbox"
+              + " runs in workers without a server)",
+          name, config.strategy());
     }
     if (namesClass(config)) {
       return instance(config) instanceof UpdateQueue own ? own : new FifoQueue(options);
@@ -55,8 +54,8 @@ public final class ConfiguredMailbox {
     MailboxProvider provider = MethodKind.MAILBOXES.get(name);
     if (!provider.methodInfo().strategies().contains(config.strategyKind())) {
       throw ConfigException.formatted(
-              "estafette.mailbox = %s; expected %s",
-              name, MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
+          "estafette.mailbox = %s; expected %s",
+          name, MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
     }
     // "relay" and "gossip" also name queues: one for synchronous workers, one for asynchronous
     // ones. A strategy may name the other's queue only if it suits the workers' pace.
@@ -64,9 +63,9 @@ public final class ConfiguredMailbox {
         && !name.equals(config.strategyKind().toString())
         && name.equals(ConfiguredPeers.asynchronous(config) ? "relay" : "gossip")) {
       throw ConfigException.formatted(
-              "estafette.mailbox = %s, with strategy = %s (expected only one of them, as each is a"
-                  + " method)",
-              name, config.strategy());
+          "estafette.mailbox = %s, with strategy = %s (expected only one of them, as each is a"
+              + " method)",
+          name, config.strategy());
     }
     return UserClasses.call("mailbox", name, () -> provider.create(options));
   }

@@ -139,15 +139,11 @@ public final class ConfiguredMethods {
     MethodChoice rule = config.server().outer().aggregation();
     Aggregation aggregation = MethodKind.AGGREGATION.create(rule, AggregationProvider::create);
     if (!config.server().outer().mean() && pushes < aggregation.least()) {
-      throw new ConfigException(
-          "estafette.outer.aggregation.rule = "
-              + rule.name()
-              + " with "
-              + (config.synchronous() ? "workers.count = " : "outer.period = ")
-              + pushes
-              + "; expected at least "
-              + aggregation.least()
-              + " pushes (krum: 2·byzantine + 3), or another rule");
+      String key = config.synchronous() ? "workers.count" : "outer.period";
+      throw ConfigException.formatted(
+          "estafette.outer.aggregation.rule = %s with %s = %d; expected at least %d pushes (krum:"
+              + " 2·byzantine + 3), or another rule",
+          rule.name(), key, pushes, aggregation.least());
     }
     return aggregation;
   }
@@ -200,10 +196,10 @@ public final class ConfiguredMethods {
         MethodKind.GRADIENT.create(gradient, GradientSource::create);
     if (source.isPresent() && chosen.choosesGradients()) {
       throw ConfigException.formatted(
-              "estafette.inner.gradient.source = %s with inner.optimizer = %s (expected source ="
-                  + " backpropagation, or an optimizer that takes one gradient per step, such as"
-                  + " sgd)",
-              gradient.name(), choice.name());
+          "estafette.inner.gradient.source = %s with inner.optimizer = %s (expected source ="
+              + " backpropagation, or an optimizer that takes one gradient per step, such as"
+              + " sgd)",
+          gradient.name(), choice.name());
     }
     return source.<InnerOptimizer>map(own -> new EstimatedGradients(chosen, own)).orElse(chosen);
   }
@@ -218,9 +214,9 @@ public final class ConfiguredMethods {
     int steps = config.localSteps().count();
     if (config.inner().reset() && steps < period) {
       throw ConfigException.formatted(
-              "estafette.inner.state = reset with local-steps.count = %d (expected at least %d, or"
-                  + " state = keep: %s moves some parameters only every %d steps)",
-              steps, period, config.inner().optimizer().name(), period);
+          "estafette.inner.state = reset with local-steps.count = %d (expected at least %d, or"
+              + " state = keep: %s moves some parameters only every %d steps)",
+          steps, period, config.inner().optimizer().name(), period);
     }
   }
 

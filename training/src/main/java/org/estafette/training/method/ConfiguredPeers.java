@@ -19,7 +19,6 @@ import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
-import org.estafette.notice.Texts;
 import org.estafette.topology.DoubleTrees;
 import org.estafette.topology.Graph;
 import org.estafette.topology.RelayTree;
@@ -191,34 +190,34 @@ public final class ConfiguredPeers {
   public static void check(RunConfig config) {
     if (config.shards().count() < config.workers().count()) {
       throw ConfigException.formatted(
-              "estafette.shards.count = %s (expected at least workers.count = %s: without a server"
-                  + " each worker has a shard of its own)",
-              config.shards().count(), config.workers().count());
+          "estafette.shards.count = %s (expected at least workers.count = %s: without a server"
+              + " each worker has a shard of its own)",
+          config.shards().count(), config.workers().count());
     }
     String section = config.strategyKind().toString();
     String method = kind(config).key();
     if (config.mailbox().isOfPeers() && !config.hasDefault(method)) {
       throw ConfigException.formatted(
-              "estafette.%s = %s, with mailbox = %s (expected only one of them, as each is a"
-                  + " method)",
-              method, config.peers().method().name(), config.mailbox().name());
+          "estafette.%s = %s, with mailbox = %s (expected only one of them, as each is a"
+              + " method)",
+          method, config.peers().method().name(), config.mailbox().name());
     }
     PeerProvider provider = provider(config);
     if (config.peers().overlap()
         && (config.peers().asynchronous() || !provider.paces().contains(Pace.OVERLAPPED))) {
       throw ConfigException.formatted(
-              "estafette.%s.overlap = true (expected false, unless %s.asynchronous = false and %s ="
-                  + " %s)",
-              section, section, method, methodsSupporting(config, Pace.OVERLAPPED));
+          "estafette.%s.overlap = true (expected false, unless %s.asynchronous = false and %s ="
+              + " %s)",
+          section, section, method, methodsSupporting(config, Pace.OVERLAPPED));
     }
     if (config.peers().asynchronous() && !provider.paces().contains(Pace.ASYNCHRONOUS)) {
       throw ConfigException.formatted(
-              "estafette.%s = %s needs synchronous rounds; expected %s.asynchronous = false, or one"
-                  + " of %s",
-              method,
-              provider.methodInfo().name(),
-              section,
-              methodsSupporting(config, Pace.ASYNCHRONOUS));
+          "estafette.%s = %s needs synchronous rounds; expected %s.asynchronous = false, or one"
+              + " of %s",
+          method,
+          provider.methodInfo().name(),
+          section,
+          methodsSupporting(config, Pace.ASYNCHRONOUS));
     }
     if (config.peers().doubleTrees()) {
       checkDoubleTrees(config);

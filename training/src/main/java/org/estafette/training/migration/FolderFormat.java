@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigValue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 
@@ -87,12 +86,12 @@ public final class FolderFormat {
         return false;
       }
       throw ConfigException.formatted(
-              "%s has format %s (expected at most %s): a later release has written this run;"
-                  + " upgrade Estafette to open it",
-              file, format, CURRENT);
+          "%s has format %s (expected at most %s): a later release has written this run;"
+              + " upgrade Estafette to open it",
+          file, format, CURRENT);
     }
     throw ConfigException.formatted(
-            "%s has format = %s (expected %s); put back the number that Estafette wrote",
-            file, number.render(ConfigRenderOptions.concise()), CURRENT);
+        "%s has format = %s (expected %s); put back the number that Estafette wrote",
+        file, number.render(ConfigRenderOptions.concise()), CURRENT);
   }
 }

@@ -33,38 +33,28 @@ public final class RemovedKeys {
    * @throws ConfigException naming each removed key, where it was set, and what replaces it
    */
   public static void refuse(Config own) {
+    List<String> removed = new ArrayList<>(RENAMED.keySet());
+    removed.addAll(List.of(BITS, EarlierReading.RULES, EarlierReading.CHAT_RULES));
     List<String> problems = new ArrayList<>();
-    RENAMED.forEach((former, now) -> {
-      ConfigValue value = Settings.find(own, former);
-      if (value != null) {
-        problems.add(problem(former, value, "write " + now + " in its place"));
-      }
-    });
-    for (String key : List.of(EarlierReading.RULES, EarlierReading.CHAT_RULES)) {
+    for (String key : removed) {
       ConfigValue value = Settings.find(own, key);
       if (value != null) {
-        problems.add(
-            problem(
-                key,
-                value,
-                "remove it: a new run reads its data in one way, and a resumed run as it began"));
+        String origin = value.origin().description();
+        problems.add("removed key estafette." + key + " (" + origin + "); " + advice(key, value));
       }
-    }
-    ConfigValue bits = Settings.find(own, BITS);
-    if (bits != null) {
-      problems.add(
-          problem(
-              BITS,
-              bits,
-              "write exchange.codec = " + codecOf(bits) + " in its place, unless that is set"));
     }
     if (!problems.isEmpty()) {
       throw new ConfigException(String.join("\n", problems.stream().sorted().toList()));
     }
   }
 
-  private static String problem(String key, ConfigValue value, String advice) {
-    return "removed key estafette." + key + " (" + value.origin().description() + "); " + advice;
+  private static String advice(String key, ConfigValue value) {
+    return switch (key) {
+      case BITS -> "write exchange.codec = " + codecOf(value) + " in its place, unless that is set";
+      case EarlierReading.RULES, EarlierReading.CHAT_RULES ->
+          "remove it: a new run reads its data in one way, and a resumed run as it began";
+      default -> "write " + RENAMED.get(key) + " in its place";
+    };
   }
 
   static String codecOf(ConfigValue bits) {

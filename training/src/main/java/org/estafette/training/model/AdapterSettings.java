@@ -25,7 +25,6 @@ import org.estafette.format.model.UntrainedTokens;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
@@ -132,8 +131,8 @@ public final class AdapterSettings {
     }
     if (!tokens.isEmpty() && !ends.isEmpty()) {
       throw ConfigException.formatted(
-              "%s with an adapter on %s (expected one of the two, since PEFT cannot load both)",
-              TOKENS, ends.getFirst());
+          "%s with an adapter on %s (expected one of the two, since PEFT cannot load both)",
+          TOKENS, ends.getFirst());
     }
   }
 
@@ -226,7 +225,7 @@ public final class AdapterSettings {
   }
 
   private void put(String key, String value, String reason) {
-    if (!config.source().getString("estafette." + key).equals(value)) {
+    if (!config.text(key).equals(value)) {
       settings = settings.withDerived(key, value, reason);
     }
   }

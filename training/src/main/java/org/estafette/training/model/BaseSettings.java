@@ -21,7 +21,6 @@ import org.estafette.format.model.StoredAdapter;
 import org.estafette.format.tokenizer.HubTokenizer;
 import org.estafette.format.tokenizer.PortableTokenizer;
 import org.estafette.format.tokenizer.TokenizerFolder;
-import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.section.ModelSection;
@@ -52,12 +51,12 @@ public final class BaseSettings {
 
   /** The path or name of the run's tokenizer; empty if it has none. */
   public static String tokenizer(RunConfig config) {
-    return value(config, TOKENIZER);
+    return config.text(TOKENIZER);
   }
 
   /** The text of the config.json that the run began with; empty if it began with none. */
   public static String architecture(RunConfig config) {
-    return value(config, ARCHITECTURE);
+    return config.text(ARCHITECTURE);
   }
 
   /** Whether the run began with the trained weights of a model in Hugging Face's format. */
@@ -74,7 +73,7 @@ public final class BaseSettings {
   static Settings tokenizerRules(RunConfig config) throws IOException {
     String key = "data." + TextRequest.TOKENIZER_FOR.name();
     String type = overrulingType(config);
-    return type.equals(value(config, key))
+    return type.equals(config.text(key))
         ? Settings.NONE
         : Settings.NONE.withDerived(
             key, type, "Transformers chooses the tokenizer's class by the type of the model");
@@ -99,17 +98,13 @@ public final class BaseSettings {
     }
     if (PortableTokenizer.isGarbledBeside(own, type) && !ModelFolder.hasAdapters(folder)) {
       throw ConfigException.formatted(
-              "the tokenizer %s is no byte-level BPE, and Transformers reads every tokenizer as one"
-                  + " beside a model of the type %s, so the trained model would get other tokens"
-                  + " there (expected a byte-level BPE); make one with `tokenizer train`, or take a"
-                  + " model of another type, such as llama",
-              tokenizer(config), type);
+          "the tokenizer %s is no byte-level BPE, and Transformers reads every tokenizer as one"
+              + " beside a model of the type %s, so the trained model would get other tokens"
+              + " there (expected a byte-level BPE); make one with `tokenizer train`, or take a"
+              + " model of another type, such as llama",
+          tokenizer(config), type);
     }
     return PortableTokenizer.beside(own, type).equals(own) ? "" : type;
-  }
-
-  private static String value(RunConfig config, String key) {
-    return config.source().getString("estafette." + key);
   }
 
   /**
@@ -133,21 +128,19 @@ public final class BaseSettings {
 
   /** The digests that {@link #withoutDigest} left out; empty if the run has them, or needs none. */
   public static Settings digest(RunConfig config) throws IOException {
-    Settings settings = Settings.NONE;
     ModelSection m = config.model();
-    if (m.digest().isEmpty() && isStored(m)) {
-      FileDigests digests = FileDigests.ofModel(HubModel.folder(Path.of(m.init())));
-      if (!tokenizer(config).isEmpty()) {
-        Path tokenizer = HubTokenizer.folder(Path.of(tokenizer(config)));
-        digests = digests.and(FileDigests.ofTokenizer(tokenizer));
-      }
-      settings =
-          settings.withDerived(
-              DIGEST,
-              digests.text(),
-              "nodes and a resumed run check their files against these checksums");
+    if (!m.digest().isEmpty() || !isStored(m)) {
+      return Settings.NONE;
     }
-    return settings;
+    FileDigests digests = FileDigests.ofModel(HubModel.folder(Path.of(m.init())));
+    if (!tokenizer(config).isEmpty()) {
+      Path tokenizer = HubTokenizer.folder(Path.of(tokenizer(config)));
+      digests = digests.and(FileDigests.ofTokenizer(tokenizer));
+    }
+    return Settings.NONE.withDerived(
+        DIGEST,
+        digests.text(),
+        "nodes and a resumed run check their files against these checksums");
   }
 
   /**
@@ -176,7 +169,7 @@ public final class BaseSettings {
     Settings settings = DataSettings.commits(config);
     Map<HubName, HubName> found = new HashMap<>();
     for (String key : needsModel(config.model(), resumed) ? NAMED : List.of(TOKENIZER)) {
-      HubName name = HubName.of(Path.of(value(config, key)));
+      HubName name = HubName.of(Path.of(config.text(key)));
       if (name != null && !name.isPinned()) {
         if (!found.containsKey(name)) {
           Snapshot files = key.equals(TOKENIZER) ? HubTokenizer.fetch(name) : HubModel.fetch(name);
@@ -201,7 +194,7 @@ public final class BaseSettings {
   public static Settings keptCommits(Supplier<RunConfig> recorded, RunConfig now) {
     Settings settings = Settings.NONE;
     for (String key : NAMED) {
-      Path given = Path.of(value(now, key));
+      Path given = Path.of(now.text(key));
       HubName name = HubName.of(given);
       if (name != null && name.isLatest()) {
         settings = settings.withDerived(key, text(asBegun(recorded.get(), given)), AS_BEGUN);
@@ -215,7 +208,7 @@ public final class BaseSettings {
     HubName name = HubName.of(location);
     if (name != null && name.isLatest()) {
       for (String key : NAMED) {
-        HubName begun = HubName.of(Path.of(value(recorded, key)));
+        HubName begun = HubName.of(Path.of(recorded.text(key)));
         if (begun != null && begun.repository().equals(name.repository())) {
           return Path.of(begun.toString());
         }
@@ -279,8 +272,8 @@ public final class BaseSettings {
       settings = settings.withDerived(ADAPTER, recorded.model().adapter(), AS_BEGUN);
     }
     for (String key : new String[] {DIGEST, LORA, ARCHITECTURE}) {
-      if (!value(recorded, key).isEmpty()) {
-        settings = settings.withDerived(key, value(recorded, key), AS_BEGUN);
+      if (!recorded.text(key).isEmpty()) {
+        settings = settings.withDerived(key, recorded.text(key), AS_BEGUN);
       }
     }
     return settings;

@@ -1,6 +1,7 @@
 package org.estafette.training.model;
 
 import java.io.IOException;
+import java.time.LocalDate;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.ReadProgress;
@@ -51,16 +52,12 @@ public final class ChatSettings {
       if (chats == null) {
         return settings;
       }
-      Settings found = Settings.NONE.withDerived(FOUND, true, "the records are chats");
-      settings =
-          chats
-              .date()
-              .map(date ->
-                  found.withDerived(
-                      "data.chat-date",
-                      date.toString(),
-                      "the chat template writes a date, which must not change during the run"))
-              .orElse(found);
+      Optional<LocalDate> date = chats.date();
+      settings = settings.withDerived(FOUND, true, "the records are chats");
+      if (date.isPresent()) {
+        String why = "the chat template writes a date, which must not change during the run";
+        settings = settings.withDerived("data.chat-date", date.get().toString(), why);
+      }
       long asked = config.rewards().enabled() ? config.output().evaluation().answerTokens() : 0;
       int most = (int) Math.min(MAX_CONTEXT + asked, positions(config));
       if (!config.isSet(CONTEXT) && most > config.model().context()) {

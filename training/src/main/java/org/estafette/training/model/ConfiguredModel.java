@@ -104,9 +104,8 @@ public final class ConfiguredModel implements AutoCloseable {
   }
 
   private static ModelArchitecture readForm(ModelSection keys) {
-    return MethodKind.MODEL.make(
-        keys.kind(),
-        provider -> PretrainedProvider.form(MethodKind.MODEL.values(keys.kind(), provider)::get));
+    return MethodKind.MODEL.create(
+        keys.kind(), (_, values) -> PretrainedProvider.form(values::get));
   }
 
   private ModelSpec describePlain() {
@@ -149,9 +148,9 @@ public final class ConfiguredModel implements AutoCloseable {
 
   private static ConfigException tooLarge(ModelSection keys, long most) {
     return ConfigException.formatted(
-            "a tensor of the model is too large (expected at most %,d values); choose smaller sizes"
-                + " in model.%s, or a smaller --batch or --context",
-            most, keys.kind().name());
+        "a tensor of the model is too large (expected at most %,d values); choose smaller sizes"
+            + " in model.%s, or a smaller --batch or --context",
+        most, keys.kind().name());
   }
 
   private static ModelProvider.Request request(
@@ -289,20 +288,14 @@ public final class ConfiguredModel implements AutoCloseable {
   }
 
   public String describe() {
-
     Object type = spec.transformersConfig().get("model_type");
-    StringBuilder text = new StringBuilder(keys.kind().name());
-    if (keys.kind().name().equals(PretrainedProvider.KIND) && type != null) {
-      text =
-          new StringBuilder(
-              type + " from " + (keys.init().isEmpty() ? "random weights" : keys.init()));
-      text.append(keys.adapter().isEmpty() ? "" : " with " + keys.adapter());
+    String name = keys.kind().name();
+    if (name.equals(PretrainedProvider.KIND) && type != null) {
+      name = type + " from " + (keys.init().isEmpty() ? "random weights" : keys.init());
+      name += keys.adapter().isEmpty() ? "" : " with " + keys.adapter();
     }
-    text.append(Texts.format(", %,d parameters", spec.base().parameters()));
-    if (frozen != null) {
-      text.append(Texts.format(" and %,d in adapters", layout().parameters()));
-    }
-    return text.toString();
+    return Texts.format("%s, %,d parameters", name, spec.base().parameters())
+        + (frozen == null ? "" : Texts.format(" and %,d in adapters", layout().parameters()));
   }
 
   /**

@@ -45,16 +45,16 @@ public final class DataSettings {
     if (!config.data().isText()) {
       return Settings.NONE;
     }
-    String validation = validation(config);
+    String validation = config.text(VALIDATION);
     SplitUse use =
         DataFiles.isShare(validation) ? SplitUse.TRAINING_AND_VALIDATION : SplitUse.TRAINING;
+    boolean streamed = StreamSection.of(config).enabled();
+    List<String> paths = new ArrayList<>();
+    for (String one : config.data().paths()) {
+      paths.add(streamed ? StreamedCorpus.pinned(one, use) : HubData.pinned(one, use));
+    }
     return changes(
-        config,
-        StreamSection.of(config).enabled()
-            ? listed(config.data().paths(), use)
-            : pinned(config.data().paths(), use),
-        HubData.pinned(validation, SplitUse.MEASURING),
-        BaseSettings.PINNED);
+        config, paths, HubData.pinned(validation, SplitUse.MEASURING), BaseSettings.PINNED);
   }
 
   /** The same for some paths and names. */
@@ -62,14 +62,6 @@ public final class DataSettings {
     List<String> all = new ArrayList<>();
     for (String one : given) {
       all.add(HubData.pinned(one, use));
-    }
-    return all;
-  }
-
-  private static List<String> listed(List<String> given, SplitUse use) throws IOException {
-    List<String> all = new ArrayList<>();
-    for (String one : given) {
-      all.add(StreamedCorpus.pinned(one, use));
     }
     return all;
   }
@@ -138,7 +130,7 @@ public final class DataSettings {
     return changes(
         now,
         asBegun(recorded, now.data().paths()),
-        asBegun(recorded, validation(now)),
+        asBegun(recorded, now.text(VALIDATION)),
         BaseSettings.AS_BEGUN);
   }
 
@@ -160,12 +152,8 @@ public final class DataSettings {
   }
 
   private static Stream<DataSetName> names(RunConfig config) {
-    return Stream.concat(config.data().paths().stream(), Stream.of(validation(config)))
+    return Stream.concat(config.data().paths().stream(), Stream.of(config.text(VALIDATION)))
         .flatMap(given -> Stream.ofNullable(DataSetName.of(given)));
-  }
-
-  private static String validation(RunConfig config) {
-    return config.source().getString("estafette." + VALIDATION);
   }
 
   private static Settings changes(
@@ -174,7 +162,7 @@ public final class DataSettings {
     if (!paths.equals(config.data().paths())) {
       settings = settings.withDerived("data.path", DataSection.setting(paths), reason);
     }
-    if (!validation.equals(validation(config))) {
+    if (!validation.equals(config.text(VALIDATION))) {
       settings = settings.withDerived(VALIDATION, validation, reason);
     }
     return settings;

@@ -17,6 +17,7 @@ import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LowRank;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.BaseFormat;
+import org.estafette.format.model.BaseWeights;
 import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.memory.HiddenWeights;
@@ -102,14 +103,8 @@ public record FrozenModel(
               "no effect in this run: model.lora.tokens (a trained adapter keeps its"
                   + " trainable tokens)"));
     }
-    return new FrozenModel(
-        adapter,
-        layout,
-        new SharedBase(
-            InitialModel.frozen(m, model.base(), names, Set.copyOf(layout.inFull())),
-            m.base(),
-            notices),
-        modules);
+    BaseWeights files = InitialModel.frozen(m, model.base(), names, Set.copyOf(layout.inFull()));
+    return new FrozenModel(adapter, layout, new SharedBase(files, m.base(), notices), modules);
   }
 
   /** The same layout, from the configuration alone; empty if the run has no adapters. */

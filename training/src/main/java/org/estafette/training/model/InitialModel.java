@@ -112,7 +112,7 @@ public final class InitialModel {
    * @throws UncheckedIOException if it cannot be read, or is a different model
    */
   static Float32Vector read(ModelSection m, Layout layout, UnaryOperator<String> names) {
-    try {
+    return Uncheck.get(() -> {
       Path init = HubModel.folder(Path.of(m.init()));
       ModelFolder folder = checked(m, init, layout);
       Float32Vector parameters = Float32Vector.allocate(layout.length());
@@ -124,9 +124,7 @@ public final class InitialModel {
         folder.readInto(layout, parameters, Set.of());
       }
       return parameters;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    });
   }
 
   /**
@@ -137,15 +135,13 @@ public final class InitialModel {
    */
   public static BaseWeights frozen(
       ModelSection m, Layout layout, UnaryOperator<String> names, Set<String> replaced) {
-    try {
+    return Uncheck.get(() -> {
       Path init = HubModel.folder(Path.of(m.init()));
       ModelFolder folder = checked(m, init, layout);
       return folder == null
           ? BaseWeights.ofFile(init, layout, names)
           : BaseWeights.merged(folder, layout, replaced);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    });
   }
 
   /** Refuses any model but the run's, and gives the folder to read; null for a single file. */
@@ -177,13 +173,11 @@ public final class InitialModel {
    * @param usual those of a model that is no part of a multimodal one
    */
   static UnaryOperator<String> moduleNames(ModelSection m, UnaryOperator<String> usual) {
-    try {
+    return Uncheck.get(() -> {
       Path init = HubModel.folder(Path.of(m.init()));
       ModelFolder folder = ModelFolder.is(init) ? ModelFolder.open(init) : null;
       return folder != null && folder.form().isNested() ? folder.form().moduleNames() : usual;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    });
   }
 
   private static void check(ModelFolder folder, Layout layout, ModelSection m) throws IOException {
@@ -215,13 +209,11 @@ public final class InitialModel {
    * @throws UncheckedIOException if they cannot be read, or are not those of the layout
    */
   static Float32Vector readAdapter(ModelSection m, Layout model, Layout layout) {
-    try {
+    return Uncheck.get(() -> {
       ModelFolder folder = adapter(m);
       check(folder, model, m);
       return Objects.requireNonNull(folder.adapters()).parameters(layout);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    });
   }
 
   /** Throws an {@link UncheckedIOException} naming the file if the model is not the run's first. */
@@ -261,11 +253,7 @@ public final class InitialModel {
     if (!Files.exists(config)) {
       return Map.of();
     }
-    try {
-      return new ObjectMapper()
-          .readValue(config.toFile(), new TypeReference<LinkedHashMap<String, Object>>() {});
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    TypeReference<LinkedHashMap<String, Object>> type = new TypeReference<>() {};
+    return Uncheck.get(() -> new ObjectMapper().readValue(config.toFile(), type));
   }
 }

@@ -89,7 +89,7 @@ public final class TrainedTemplate {
   }
 
   private static boolean leavesOut(RunConfig run) {
-    return run.source().getString("estafette." + TEMPLATE).equals(ChatTokenizer.NO_TEMPLATE);
+    return run.text(TEMPLATE).equals(ChatTokenizer.NO_TEMPLATE);
   }
 
   private static boolean hasChats(RunConfig run) {

@@ -46,17 +46,12 @@ public final class TransformersWeights {
             .toList();
     Float32Vector weights = Float32Vector.allocate(layout.length());
     ask(
-        Map.of(
-            "op",
-            "initialize",
-            "config",
-            form.content(),
-            "seed",
-            seed,
-            "vector",
-            tensors,
-            "length",
-            layout.length()),
+        Map.ofEntries(
+            Map.entry("op", "initialize"),
+            Map.entry("config", form.content()),
+            Map.entry("seed", seed),
+            Map.entry("vector", tensors),
+            Map.entry("length", layout.length())),
         weights.segment(),
         why);
     return weights;

@@ -16,13 +16,9 @@ final class DirectLimits {
   /** The first that is broken. It is worded both for a refusal and for a run's overview. */
   static Optional<String> broken(RunPlan plan) {
     boolean named = plan.config().exchange().route() == ExchangeSection.Route.DIRECT;
+    String expected = " (expected exchange.route = auto, or a run without that)";
     return Optional.ofNullable(obstacle(plan))
-        .map(why ->
-            named
-                ? "exchange.route = direct with "
-                    + why
-                    + " (expected exchange.route = auto, or a run without that)"
-                : why);
+        .map(why -> named ? "exchange.route = direct with " + why + expected : why);
   }
 
   private static @Nullable String obstacle(RunPlan plan) {

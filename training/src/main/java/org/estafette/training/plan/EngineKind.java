@@ -106,6 +106,6 @@ public enum EngineKind implements Choice {
 
   /** See {@link PlanExtension#trainsParts}. */
   public static boolean trainsParts(RunConfig config) {
-    return Extensions.all(PlanExtension.class).stream().anyMatch(e -> e.trainsParts(config));
+    return Extensions.any(PlanExtension.class, e -> e.trainsParts(config));
   }
 }

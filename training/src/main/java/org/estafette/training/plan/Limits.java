@@ -16,24 +16,20 @@ final class Limits {
 
   static Optional<String> ofStreamedText(RunPlan plan) {
     RunConfig config = plan.config();
-    return when(
-            StreamSection.of(config).mode().equals("off"),
-            "data.weights with data.stream = off (expected a streamed text, since only that is"
-                + " mixed by weights)")
-        .or(() ->
-            Stream.of(
-                    "data.partition",
-                    "data.order",
-                    "data.max-bytes",
-                    "shards.count",
-                    "schedule.scope")
-                .filter(key -> !config.hasDefault(key))
-                .findFirst()
-                .map(key ->
-                    Texts.format(
-                        "%s with a streamed text, of which all workers share all in one order"
-                            + " (expected no %s, or data.stream = off)",
-                        key, key)));
+    if (StreamSection.of(config).mode().equals("off")) {
+      return Optional.of(
+          "data.weights with data.stream = off (expected a streamed text, since only that is"
+              + " mixed by weights)");
+    }
+    return Stream.of(
+            "data.partition", "data.order", "data.max-bytes", "shards.count", "schedule.scope")
+        .filter(key -> !config.hasDefault(key))
+        .findFirst()
+        .map(key ->
+            Texts.format(
+                "%s with a streamed text, of which all workers share all in one order"
+                    + " (expected no %s, or data.stream = off)",
+                key, key));
   }
 
   static Optional<String> formOfData(RunPlan plan) {
@@ -56,30 +52,29 @@ final class Limits {
     RunConfig config = plan.config();
     Facts.Data data = plan.facts().data();
     Facts.Model model = plan.facts().model();
-    return when(
-            config.model().init().isEmpty(),
-            "--reward without --model (expected a model that already gets some answers right)")
-        .or(() ->
+    return Stream.of(
+            when(
+                config.model().init().isEmpty(),
+                "--reward without --model (expected a model that already gets some answers right)"),
             when(
                 data != null && data.preferences(),
-                "--reward with preferences as data (expected problems)"))
-        .or(() ->
+                "--reward with preferences as data (expected problems)"),
             when(
                 !config.loss().automatic(),
                 "--reward with loss.kind = %s (expected no --loss: rewards have a loss of their"
                     + " own)",
-                plan.loss().name()))
-        .or(() ->
+                plan.loss().name()),
             when(
                 config.data().packTokens() != 1,
                 "--reward with data.pack-tokens = %d (expected 1; --batch sets the problems of a"
                     + " step)",
-                config.data().packTokens()))
-        .or(() ->
+                config.data().packTokens()),
             when(
                 model != null && !model.decoder() && plan.engine() == EngineKind.JAVA,
                 "--reward with a model whose layers are not known (expected a built-in language"
-                    + " model)"));
+                    + " model)"))
+        .flatMap(Optional::stream)
+        .findFirst();
   }
 
   /** PyTorch has the language models of transformers, and DPO as its loss of preferences. */

@@ -26,19 +26,11 @@ public record PlanRefusal(
         need == Capability.SYNCHRONOUS_ROUNDS && other instanceof ExchangeKind
             ? "strategy = sync"
             : lacking.instead();
-    return new PlanRefusal(
-        of,
-        other,
-        why,
-        lack,
+    String settings = own.setting().apply(config) + " with " + lacking.setting().apply(config);
+    String message =
         Texts.format(
-            "%s with %s: %s, but %s (expected %s, or %s)",
-            own.setting().apply(config),
-            lacking.setting().apply(config),
-            why,
-            lack,
-            instead,
-            own.instead()));
+            "%s: %s, but %s (expected %s, or %s)", settings, why, lack, instead, own.instead());
+    return new PlanRefusal(of, other, why, lack, message);
   }
 
   /** For a limit that is broken. */

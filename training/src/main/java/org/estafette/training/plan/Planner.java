@@ -68,8 +68,7 @@ public final class Planner {
 
   /** The answers of the extensions to a question, or their refinements if it is null. */
   static List<Choice> ofExtensions(@Nullable Question question, RunConfig config, Facts facts) {
-    return Extensions.all(PlanExtension.class).stream()
-        .flatMap(extension -> extension.asked(config, facts).stream())
+    return Extensions.gather(PlanExtension.class, extension -> extension.asked(config, facts))
         .filter(choice -> choice.terms().question() == question)
         .toList();
   }

@@ -44,7 +44,7 @@ public final class RunPlan {
 
   /** What is minimised. */
   public Objective objective() {
-    return chosen(Objective.class);
+    return (Objective) answer(Question.OBJECTIVE);
   }
 
   /** The loss of the {@link #objective}, with its options. */
@@ -118,14 +118,6 @@ public final class RunPlan {
 
   private Choice answer(Question question) {
     return choices.stream().filter(c -> c.terms().question() == question).findFirst().orElseThrow();
-  }
-
-  private <T extends Choice> T chosen(Class<T> question) {
-    return choices.stream()
-        .filter(question::isInstance)
-        .map(question::cast)
-        .findFirst()
-        .orElseThrow();
   }
 
   @Override

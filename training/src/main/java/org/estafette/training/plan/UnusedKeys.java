@@ -67,13 +67,10 @@ public final class UnusedKeys {
                   (c.strategyKind() == StrategyKind.ASYNC && !is(c, "epochs", "off"))
                       || c.schedule().scaling() > 1
                       || c.server().outer().byAgreement()),
-          new Rule("model.base", "adapters, as with --lora", c -> c.model().lora().isPresent()),
-          new Rule(
-              "model.lora.alpha", "adapters, as with --lora", c -> c.model().lora().isPresent()),
-          new Rule(
-              "model.lora.targets", "adapters, as with --lora", c -> c.model().lora().isPresent()),
-          new Rule(
-              "model.lora.tokens", "adapters, as with --lora", c -> c.model().lora().isPresent()),
+          ofAdapters("model.base"),
+          ofAdapters("model.lora.alpha"),
+          ofAdapters("model.lora.targets"),
+          ofAdapters("model.lora.tokens"),
           new Rule("rewards.", "--reward", c -> c.rewards().enabled()),
           new Rule(
               "evaluation.batches",
@@ -138,20 +135,23 @@ public final class UnusedKeys {
               "topology.weights", "strategy = gossip", c -> c.strategyKind() != StrategyKind.RELAY),
           new Rule(
               "topology.lazy", "strategy = gossip", c -> c.strategyKind() != StrategyKind.RELAY),
-          new Rule("topology.edge-weight", "topology.weights = edge", c -> weights(c, "edge")));
+          new Rule(
+              "topology.edge-weight",
+              "topology.weights = edge",
+              c -> c.topology().weights().equals("edge")));
 
   private UnusedKeys() {}
 
+  private static Rule ofAdapters(String key) {
+    return new Rule(key, "adapters, as with --lora", c -> c.model().lora().isPresent());
+  }
+
   private static boolean is(RunConfig config, String key, String value) {
-    return config.source().getString("estafette." + key).equalsIgnoreCase(value);
+    return config.text(key).equalsIgnoreCase(value);
   }
 
   private static boolean hasRows(RunConfig config) {
     return MethodKind.DATA.provider(config.data().kind()) instanceof RowProvider;
-  }
-
-  private static boolean weights(RunConfig config, String name) {
-    return config.topology().weights().equals(name);
   }
 
   /** Reports one line per reason, with the keys concerned. */
@@ -202,9 +202,7 @@ public final class UnusedKeys {
       return Optional.empty();
     }
     return Stream.concat(
-            RULES.stream(),
-            Extensions.all(PlanExtension.class).stream()
-                .flatMap(extension -> extension.conditions().stream()))
+            RULES.stream(), Extensions.gather(PlanExtension.class, PlanExtension::conditions))
         .filter(r -> r.covers(key) && !r.holds().test(config))
         .map(Rule::needs)
         .findFirst()

@@ -13,31 +13,22 @@ import org.estafette.algorithm.train.TrainOrder;
  */
 public enum BufferDamping {
   /** For weights that average the updates. */
-  NONE {
-    @Override
-    double factor(TrainOrder order) {
-      return 1;
-    }
-  },
+  NONE,
 
   /**
    * The root of the worker's share of all steps, which is 1 / stride. The squares of these factors
    * add up to 1 and those of the weights to no more, so their products add up to 1 at most.
    */
-  BY_STRIDE {
-    @Override
-    double factor(TrainOrder order) {
-      return 1 / Math.sqrt(Math.max(1, order.scheduleStride()));
-    }
-  },
+  BY_STRIDE,
 
   /** For schedules of each shard, whose stride says nothing about the other workers. */
-  FOR_ANY_CROWD {
-    @Override
-    double factor(TrainOrder order) {
-      return 1 / MOST_WEIGHT;
-    }
-  };
+  FOR_ANY_CROWD;
 
-  abstract double factor(TrainOrder order);
+  double factor(TrainOrder order) {
+    return switch (this) {
+      case NONE -> 1;
+      case BY_STRIDE -> 1 / Math.sqrt(Math.max(1, order.scheduleStride()));
+      case FOR_ANY_CROWD -> 1 / MOST_WEIGHT;
+    };
+  }
 }

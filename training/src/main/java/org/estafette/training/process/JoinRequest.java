@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
-import org.estafette.notice.Texts;
+import org.estafette.notice.Require;
 
 /**
  * The first message from a training process.
@@ -60,29 +60,24 @@ record JoinRequest(
 
   /** Throws an {@link IllegalArgumentException} if the message violates the protocol. */
   static JoinRequest read(JsonNode message) {
-    int version = message.path("join").asInt();
-    if (version != VERSION) {
-      throw new IllegalArgumentException(
-          Texts.format(
-              "speaks version %s of the protocol (expected %s; is its client from this release?)",
-              message.path("join"), VERSION));
-    }
+    Require.argument(
+        message.path("join").asInt() == VERSION,
+        "speaks version %s of the protocol (expected %s; is its client from this release?)",
+        message.path("join"),
+        VERSION);
     List<Tensor> tensors = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (Need need : Need.values()) {
       for (JsonNode tensor : message.path(need.field)) {
         String name = tensor.path(0).asText();
-        if (name.isEmpty() || !names.add(name)) {
-          throw new IllegalArgumentException(
-              "has a tensor " + tensor + " (expected each name once, not empty)");
-        }
+        boolean isNew = !name.isEmpty() && names.add(name);
+        Require.argument(isNew, "has a tensor %s (expected each name once, not empty)", tensor);
         tensors.add(new Tensor(name, shape(tensor), need));
       }
     }
-    if (tensors.stream().noneMatch(tensor -> tensor.need() == Need.REQUIRED)) {
-      throw new IllegalArgumentException(
-          "trains no tensors (expected parameters that need gradients)");
-    }
+    Require.argument(
+        tensors.stream().anyMatch(tensor -> tensor.need() == Need.REQUIRED),
+        "trains no tensors (expected parameters that need gradients)");
     JsonNode config = message.path("config");
     return new JoinRequest(
         tensors,
@@ -97,10 +92,9 @@ record JoinRequest(
     List<Integer> shape = new ArrayList<>();
     long size = 1;
     for (JsonNode n : tensor.path(1)) {
-      if (!n.canConvertToInt() || n.intValue() < 1) {
-        throw new IllegalArgumentException(
-            "has a tensor " + tensor + " (expected a name and a list of sizes >= 1)");
-      }
+      boolean isSize = n.canConvertToInt() && n.intValue() >= 1;
+      Require.argument(
+          isSize, "has a tensor %s (expected a name and a list of sizes >= 1)", tensor);
       shape.add(n.intValue());
       size = Math.multiplyExact(size, n.intValue());
     }
@@ -130,12 +124,10 @@ record JoinRequest(
    */
   long[] offsets(Layout layout, UnaryOperator<String> saved) {
     Map<String, TensorSpec> wanted = new HashMap<>();
+    Map<String, TensorSpec> unwrapped = new HashMap<>();
     for (TensorSpec spec : layout.tensors()) {
       wanted.put(spec.name(), spec);
       wanted.put(saved.apply(spec.name()), spec);
-    }
-    Map<String, TensorSpec> unwrapped = new HashMap<>();
-    for (TensorSpec spec : layout.tensors()) {
       unwrapped.putIfAbsent(withoutWrappers(spec.name()), spec);
     }
     List<String> differences = new ArrayList<>();

@@ -17,6 +17,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import org.apache.commons.io.IOUtils;
 import org.estafette.notice.Texts;
 
 /** The connection to a process: one line of JSON per message. Used by one thread. */
@@ -166,12 +167,6 @@ final class ProcessLink implements AutoCloseable {
 
   @Override
   public void close() {
-    try {
-      channel.close();
-      readable.close();
-      writable.close();
-    } catch (IOException e) {
-      // The connection is no longer used.
-    }
+    IOUtils.closeQuietly(channel, readable, writable);
   }
 }

@@ -411,9 +411,7 @@ public final class ProcessTrainer implements LocalTrainer {
     }
     long began = System.nanoTime();
     process.send("step", step);
-    if (deferred != null) {
-      deferred.await();
-    }
+    finishDeferred();
     JsonNode answer = answer(stepTimeout(), rate);
     longestStep = Math.max(longestStep, (System.nanoTime() - began) / 1e9);
     if (loop == null && !answer.path("last").asBoolean()) {
@@ -579,13 +577,11 @@ public final class ProcessTrainer implements LocalTrainer {
     finishDeferred();
     changed = null;
     return defer(() -> {
-      Float32Vector kept = overlapBase;
-      if (kept == null) {
-        kept = Float32Vector.allocate(in.length());
-        overlapBase = kept;
+      if (overlapBase == null) {
+        overlapBase = Float32Vector.allocate(in.length());
       }
-      kept.copyFrom(x);
-      base.move(Lease.unpooled(kept), out, in);
+      overlapBase.copyFrom(x);
+      base.move(Lease.unpooled(overlapBase), out, in);
     });
   }
 

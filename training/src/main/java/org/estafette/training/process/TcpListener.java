@@ -1,6 +1,5 @@
 package org.estafette.training.process;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +20,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import org.apache.commons.io.IOUtils;
 
 /**
  * A port on the loopback interface. Every user of the machine can connect to it, so the process
@@ -54,7 +54,7 @@ final class TcpListener implements Listener {
           .configureBlocking(false);
       return new TcpListener(socket, Selector.open());
     } catch (IOException e) {
-      close(socket);
+      IOUtils.closeQuietly(socket);
       throw e;
     }
   }
@@ -86,29 +86,23 @@ final class TcpListener implements Listener {
           SocketChannel channel = entry.getKey();
           ByteBuffer sent = entry.getValue();
           boolean open = read(channel, sent);
-          if (open && !sent.hasRemaining() && holds(sent, expected)) {
+          // The comparison takes constant time.
+          if (open && !sent.hasRemaining() && MessageDigest.isEqual(sent.array(), expected)) {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             waiting.remove(channel);
             return channel;
           }
           if (!open || !sent.hasRemaining() || waiting.size() > MAX_WAITING) {
             waiting.remove(channel);
-            close(channel);
+            IOUtils.closeQuietly(channel);
           }
         }
       }
     } catch (ClosedSelectorException | CancelledKeyException e) {
       throw new IOException("the listener was closed", e);
     } finally {
-      waiting.keySet().forEach(TcpListener::close);
+      waiting.keySet().forEach(IOUtils::closeQuietly);
     }
-  }
-
-  /** Compares in constant time. */
-  private static boolean holds(ByteBuffer full, byte[] expected) {
-    byte[] sent = new byte[expected.length];
-    full.get(0, sent);
-    return MessageDigest.isEqual(sent, expected);
   }
 
   /** Returns whether the connection is still open. */
@@ -122,15 +116,6 @@ final class TcpListener implements Listener {
 
   @Override
   public void close() {
-    close(socket);
-    close(selector);
-  }
-
-  private static void close(Closeable unused) {
-    try {
-      unused.close();
-    } catch (IOException e) {
-      // It is no longer used.
-    }
+    IOUtils.closeQuietly(socket, selector);
   }
 }

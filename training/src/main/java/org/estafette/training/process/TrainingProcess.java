@@ -11,24 +11,10 @@ import org.estafette.platform.Platform;
 import org.estafette.training.invitation.GivenInvitation;
 
 /** A process that runs the user's training script, or an engine. Its output goes to a file. */
-final class TrainingProcess {
+record TrainingProcess(
+    Platform platform, String name, Path output, long outputOffset, Process process) {
   /** The exit status of a process that a signal has killed is this plus the signal's number. */
   private static final int FIRST_SIGNAL = 128;
-
-  private final Platform platform;
-  private final String name;
-  private final Path output;
-  private final long outputOffset;
-  private final Process process;
-
-  private TrainingProcess(
-      Platform platform, String name, Path output, long outputOffset, Process process) {
-    this.platform = platform;
-    this.name = name;
-    this.output = output;
-    this.outputOffset = outputOffset;
-    this.process = process;
-  }
 
   /**
    * Starts the process.

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 
 /**
@@ -87,14 +86,14 @@ record VisibleGpus(String kind, Map<String, String> environment) {
   private ConfigException notVisible(int index, String variable) {
     int count = cards(variable).size();
     return ConfigException.formatted(
-            "the device %s:%d is not among the GPUs of %s=%s (expected %s); change --device or that"
-                + " variable",
-            kind,
-            index,
-            variable,
-            value(variable),
-            count == 0
-                ? "cpu, since none is visible"
-                : "at most " + kind + ":" + (count - 1) + ", since they are counted from 0");
+        "the device %s:%d is not among the GPUs of %s=%s (expected %s); change --device or that"
+            + " variable",
+        kind,
+        index,
+        variable,
+        value(variable),
+        count == 0
+            ? "cpu, since none is visible"
+            : "at most " + kind + ":" + (count - 1) + ", since they are counted from 0");
   }
 }

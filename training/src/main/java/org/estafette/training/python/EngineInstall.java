@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.estafette.cache.Cache;
 import org.estafette.cache.CacheFiles;
@@ -93,15 +94,8 @@ public final class EngineInstall {
   public List<Notice> describe() throws IOException {
     List<Notice> lines = new ArrayList<>();
     String served = choice.served().stream().map(Gpu::describe).collect(Collectors.joining(", "));
-    lines.add(
-        Notice.of(
-            Label.BUILD,
-            choice.build()
-                + ": PyTorch "
-                + choice.build().torch()
-                + (served.isEmpty()
-                    ? ", which computes on this machine's CPU"
-                    : " for " + served)));
+    String use = served.isEmpty() ? ", which computes on this machine's CPU" : " for " + served;
+    lines.add(Notice.of(Label.BUILD, choice.build() + ": PyTorch " + choice.build().torch() + use));
     Gpus.cautions(gpus).forEach(caution -> lines.add(Notice.caution(caution)));
     for (Gpu gpu : Gpus.forTraining(gpus)) {
       if (!choice.served().contains(gpu)) {
@@ -304,14 +298,12 @@ public final class EngineInstall {
     Files.write(folder.setup().resolve("constraints.txt"), choice.constraints());
     printer.line(Notice.of(Label.PACKAGES, "fetching " + String.join(", ", choice.requirements())));
     String total = " of about " + Sizes.bytes(choice.size().disk()) + " unpacked";
+    Supplier<Notice> progress =
+        () ->
+            Notice.of(
+                Label.PACKAGES, Sizes.bytes(CacheFiles.bytesBelow(folder.downloads())) + total);
     try {
-      steps.run(
-          uv.install(choice, python, "constraints.txt"),
-          () ->
-              printer.progress(() ->
-                  Notice.of(
-                      Label.PACKAGES,
-                      Sizes.bytes(CacheFiles.bytesBelow(folder.downloads())) + total)));
+      steps.run(uv.install(choice, python, "constraints.txt"), () -> printer.progress(progress));
     } catch (InstallSteps.Failed e) {
       throw new IOException(
           "the packages could not be installed:\n" + e.getMessage() + "\n" + advice(), e);

@@ -130,14 +130,13 @@ public final class EnginePython {
             : given.getParent() == null ? tools.find(value).orElse(given) : given;
     Interpreter found = Interpreter.probe(tools, python.toAbsolutePath(), VARIABLE);
     if (!found.isUsable()) {
+      String libraries =
+          Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" "));
       throw PlainCause.attach(
-          new ConfigException(
-              found.describe()
-                  + "; expected a Python with "
-                  + Library.ALL.stream().map(Library::requirement).collect(Collectors.joining(" "))
-                  + ". Install these there, or unset "
-                  + VARIABLE
-                  + " and run `estafette engine install`"),
+          ConfigException.formatted(
+              "%s; expected a Python with %s. Install these there, or unset %s and run `estafette"
+                  + " engine install`",
+              found.describe(), libraries, VARIABLE),
           "the Python that it has chosen for PyTorch cannot be used");
     }
     return found;

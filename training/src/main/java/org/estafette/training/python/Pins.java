@@ -1,11 +1,11 @@
 package org.estafette.training.python;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import org.apache.commons.io.IOUtils;
+import org.apache.commons.io.function.Uncheck;
 import org.estafette.format.hub.PackageIndex;
 import org.estafette.platform.Platform;
 
@@ -47,11 +47,8 @@ final class Pins {
   }
 
   private static List<String> lines(String name) {
-    try (InputStream in = Objects.requireNonNull(Pins.class.getResourceAsStream(name), name)) {
-      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      return text.lines().filter(line -> !line.startsWith("#")).toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    URL file = Objects.requireNonNull(Pins.class.getResource(name), name);
+    String text = Uncheck.get(() -> IOUtils.toString(file, StandardCharsets.UTF_8));
+    return text.lines().filter(line -> !line.startsWith("#")).toList();
   }
 }

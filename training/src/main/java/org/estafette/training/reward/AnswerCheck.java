@@ -16,19 +16,15 @@ import org.estafette.training.score.Problems;
 record AnswerCheck(Problems problems, RewardTask.Size size, int vocabulary) {
   /** Checks what bounds the memory for a group, without reading its tokens. */
   String ofPiece(SampledGroup piece) {
+    int longest = piece.answers().stream().mapToInt(List::size).max().orElse(0);
+    int claimed = piece.claimed().size();
     return Stream.of(
             range("step", piece.step(), 0, Long.MAX_VALUE),
             range("problem", piece.problem(), 0, problems.questions().size() - 1),
             range("first answer", piece.first(), 0, size.group() - 1),
             range("answers", piece.answers().size(), 1, size.group() - piece.first()),
-            range(
-                "tokens",
-                piece.answers().stream().mapToInt(List::size).max().orElse(0),
-                1,
-                size.tokens()),
-            piece.claimed().isEmpty()
-                ? ""
-                : range("rewards", piece.claimed().size(), size.group(), size.group()))
+            range("tokens", longest, 1, size.tokens()),
+            claimed == 0 ? "" : range("rewards", claimed, size.group(), size.group()))
         .filter(fault -> !fault.isEmpty())
         .findFirst()
         .orElse("");

@@ -1,5 +1,6 @@
 package org.estafette.training.reward;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -8,7 +9,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.reward.Group;
 import org.estafette.format.chat.VisibleText;
@@ -91,14 +91,14 @@ final class Diagnosis {
     List<Seen> seen = window.stream().flatMap(List::stream).toList();
     double[] rewards = seen.stream().mapToDouble(Seen::reward).filter(Double::isFinite).toArray();
     long failures = seen.stream().filter(Seen::failed).count();
-    if (failed.isEmpty() && Arrays.stream(group.rewards()).allMatch(Double::isNaN)) {
+    if (failed.isEmpty()
+        && Arrays.stream(group.rewards()).allMatch(Double::isNaN)
+        && told.add(Finding.UNJUDGED)) {
       caution(
-          Finding.UNJUDGED,
-          () ->
-              "no reward applies to "
-                  + VisibleText.of(answers.getFirst().question().place())
-                  + ": its expected answer does not suit the score, or the function returns no"
-                  + " finite number; such problems teach nothing");
+          "no reward applies to "
+              + VisibleText.of(answers.getFirst().question().place())
+              + ": its expected answer does not suit the score, or the function returns no"
+              + " finite number; such problems teach nothing");
     }
     if (rewards.length > 0
         && (seen.size() >= FIRST_ANSWERS || groups >= WINDOW)
@@ -133,31 +133,26 @@ final class Diagnosis {
             .filter(answer -> !answer.ended())
             .filter(answer -> !limitSuffices || !answer.written().reasoning().isEmpty())
             .count();
-    if (2 * cutOff > all.size()) {
+    if (2 * cutOff > all.size() && told.add(Finding.CUT_OFF)) {
       caution(
-          Finding.CUT_OFF,
-          () ->
-              Texts.format(
-                  "most answers are cut off: %,d of the last %,d, after up to %,d tokens; if they"
-                      + " need to end, raise --answer-tokens, or ask for a short answer in the"
-                      + " prompt",
-                  cutOff,
-                  all.size(),
-                  all.stream().mapToInt(answer -> answer.tokens().length).max().orElse(0)));
+          "most answers are cut off: %,d of the last %,d, after up to %,d tokens; if they"
+              + " need to end, raise --answer-tokens, or ask for a short answer in the"
+              + " prompt",
+          cutOff,
+          all.size(),
+          all.stream().mapToInt(answer -> answer.tokens().length).max().orElse(0));
     }
     String first = all.getFirst().written().shown();
     if (all.stream().allMatch(answer -> answer.written().shown().equals(first))
         && (first.isEmpty()
-            || !all.stream().allMatch(answer -> answer.expected().shown().equals(first)))) {
+            || !all.stream().allMatch(answer -> answer.expected().shown().equals(first)))
+        && told.add(Finding.COLLAPSED)) {
       caution(
-          Finding.COLLAPSED,
-          () ->
-              Texts.format(
-                  "the model has collapsed to one answer, which it gave to each of the last %s"
-                      + " problems: %s\n"
-                      + "check whether the reward favours it; otherwise lower --lr, raise"
-                      + " --temperature, or set rewards.beta",
-                  WINDOW, quoted(first)));
+          "the model has collapsed to one answer, which it gave to each of the last %s"
+              + " problems: %s\n"
+              + "check whether the reward favours it; otherwise lower --lr, raise"
+              + " --temperature, or set rewards.beta",
+          WINDOW, quoted(first));
     }
   }
 
@@ -177,45 +172,40 @@ final class Diagnosis {
     } else if (reward <= 0 && answers.stream().allMatch(a -> Arrays.equals(a.tokens(), first))) {
       stuckGroups++;
     }
-    if (equalGroups >= STALLED_GROUPS && rewardedGroups > 0 && 4 * stuckGroups >= equalGroups) {
+    if (equalGroups >= STALLED_GROUPS
+        && rewardedGroups > 0
+        && 4 * stuckGroups >= equalGroups
+        && told.add(Finding.STALLED)) {
       caution(
-          Finding.STALLED,
-          () ->
-              Texts.format(
-                  "the model has stopped exploring: the last %,d problems taught nothing, and for"
-                      + " %,d of them it only repeated one wrong answer\n"
-                      + "if the score stays where it is, check that a right answer earns a reward,"
-                      + " or fine-tune on examples first; plain GRPO may also need rewards.method ="
-                      + " redraw",
-                  equalGroups, stuckGroups));
+          "the model has stopped exploring: the last %,d problems taught nothing, and for"
+              + " %,d of them it only repeated one wrong answer\n"
+              + "if the score stays where it is, check that a right answer earns a reward,"
+              + " or fine-tune on examples first; plain GRPO may also need rewards.method ="
+              + " redraw",
+          equalGroups, stuckGroups);
     }
   }
 
   private void checkRewards(List<Answer> all, double[] rewards, long failures) {
     double first = rewards[0];
     boolean same = Arrays.stream(rewards).allMatch(reward -> reward == first);
-    if (same && first == full && failures > 0) {
+    if (same && told.add(Finding.SAME_REWARD)) {
+      if (first != full) {
+        caution(unrewarded(all, first));
+      } else if (failures > 0) {
+        caution(
+            "the reward fails for every answer that is not right, so nothing is learned; have it"
+                + " return 0 for those");
+      } else {
+        caution(
+            "all %s answers are right already, so there is nothing to learn; use harder"
+                + " problems or a stricter reward",
+            rewards.length);
+      }
+    } else if (!same && groups >= 2 * WINDOW && told.add(Finding.EQUAL_GROUPS)) {
       caution(
-          Finding.SAME_REWARD,
-          () ->
-              "the reward fails for every answer that is not right, so nothing is learned; have it"
-                  + " return 0 for those");
-    } else if (same) {
-      caution(
-          Finding.SAME_REWARD,
-          () ->
-              first == full
-                  ? "all "
-                      + rewards.length
-                      + " answers are right already, so there is nothing to learn; use harder"
-                      + " problems or a stricter reward"
-                  : unrewarded(all, first));
-    } else if (groups >= 2 * WINDOW) {
-      caution(
-          Finding.EQUAL_GROUPS,
-          () ->
-              "all answers to a problem get the same reward, so nothing is learned; raise"
-                  + " --temperature or --group, and check that the reward depends on the answer");
+          "all answers to a problem get the same reward, so nothing is learned; raise"
+              + " --temperature or --group, and check that the reward depends on the answer");
     }
   }
 
@@ -260,9 +250,12 @@ final class Diagnosis {
     return '"' + PlainText.line(ends.replace("\n", "\\n"), 2 * SHOWN_CHARACTERS) + '"';
   }
 
-  private void caution(Finding finding, Supplier<String> text) {
-    if (told.add(finding)) {
-      notices.accept(Notice.caution(text.get()).aligned());
-    }
+  private void caution(String text) {
+    notices.accept(Notice.caution(text).aligned());
+  }
+
+  @FormatMethod
+  private void caution(String format, Object... values) {
+    caution(Texts.format(format, values));
   }
 }

@@ -94,13 +94,10 @@ public final class RunRewards implements RewardTask {
             .toList();
     if (sends && !functions.isEmpty()) {
       this.grader = null;
-      notices.accept(
-          Notice.of(
-              Label.REWARD,
-              "the coordinator computes the rewards of this node's answers"
-                  + (config.rewards().functions().isEmpty()
-                      ? ""
-                      : ", so --reward is not used here")));
+      String text = "the coordinator computes the rewards of this node's answers";
+      String unused =
+          config.rewards().functions().isEmpty() ? "" : ", so --reward is not used here";
+      notices.accept(Notice.of(Label.REWARD, text + unused));
     } else {
       if (node && !sends) {
         notices.accept(
@@ -165,12 +162,10 @@ public final class RunRewards implements RewardTask {
             Texts.format(
                 "an answer may have up to %,d tokens (--answer-tokens), %s",
                 most(problems::wantedTokens), problems.limit().reason())));
-    if (most(problems::reasonedTokens) > size.answerTokens()) {
-      notices.accept(
-          Notice.of(
-              Label.CONTINUED,
-              Texts.format(
-                  "one that begins to reason may have %,d", most(problems::reasonedTokens))));
+    int reasoned = most(problems::reasonedTokens);
+    if (reasoned > size.answerTokens()) {
+      String text = Texts.format("one that begins to reason may have %,d", reasoned);
+      notices.accept(Notice.of(Label.CONTINUED, text));
     }
     if (!cramped.isEmpty()) {
       notices.accept(

@@ -99,13 +99,8 @@ final class WorkerRollouts implements Rollouts {
     int tokens = now.groups().stream().mapToInt(group -> feed.tokensOf(group.problem())).sum();
     Step first = new Step(seen.groups(), tokens, seen.figures());
     long step = StepNumbers.beginningAt(samples.first(), config.model().stepBatch());
-    return config.rewards().redraws()
-        ? redrawn(
-            first,
-            now.groups(),
-            model,
-            CounterRandom.key(BRANCHES_KEY, config.seed(), samples.shard(), step))
-        : first;
+    long seed = CounterRandom.key(BRANCHES_KEY, config.seed(), samples.shard(), step);
+    return config.rewards().redraws() ? redrawn(first, now.groups(), model, seed) : first;
   }
 
   private Step redrawn(Step first, List<SampledGroup> sent, Sampler model, long seed) {
@@ -134,12 +129,8 @@ final class WorkerRollouts implements Rollouts {
       int from = 0;
       for (int i : stuck) {
         int to = from + config.rewards().group();
-        all.set(
-            i,
-            Redraws.improved(
-                all.get(i),
-                again.answers().subList(from, to),
-                Arrays.copyOfRange(rewards, from, to)));
+        double[] own = Arrays.copyOfRange(rewards, from, to);
+        all.set(i, Redraws.improved(all.get(i), again.answers().subList(from, to), own));
         from = to;
         monitor.redrawn();
       }
@@ -192,11 +183,8 @@ final class WorkerRollouts implements Rollouts {
           answers[index] = answer;
           int i = index / each;
           if (++counts[i] == each) {
-            finished[i] =
-                submit(
-                    stepOfRun,
-                    begun.get(index),
-                    Arrays.asList(answers).subList(i * each, (i + 1) * each));
+            List<Completion> group = Arrays.asList(answers).subList(i * each, (i + 1) * each);
+            finished[i] = submit(stepOfRun, begun.get(index), group);
           }
         });
     return new Sampled(List.of(finished), List.of(answers), System.nanoTime() - began);
@@ -218,13 +206,8 @@ final class WorkerRollouts implements Rollouts {
           Completion answer = first.tokens().followedBy(rest);
           if (!answer.ended()
               && limit(first.problem(), answer) > limit(first.problem(), first.tokens())) {
-            open.put(
-                index,
-                new Begun(
-                    first.problem(),
-                    answer,
-                    CounterRandom.key(first.seed(), draws.get(index).most()),
-                    Sampler.Draw.NONE));
+            long seed = CounterRandom.key(first.seed(), draws.get(index).most());
+            open.put(index, new Begun(first.problem(), answer, seed, Sampler.Draw.NONE));
           } else {
             listener.finished(index, answer);
           }
@@ -253,16 +236,10 @@ final class WorkerRollouts implements Rollouts {
   private SampledGroup submit(long step, Begun any, List<Completion> answers) {
     List<List<Integer>> tokens =
         answers.stream().map(answer -> IntStream.of(answer.tokens()).boxed().toList()).toList();
+    Double entropy = StepFigures.entropy(answers);
+    boolean redrawn = any.avoided() != Sampler.Draw.NONE;
     SampledGroup group =
-        new SampledGroup(
-            groups++,
-            step,
-            any.problem(),
-            0,
-            tokens,
-            List.of(),
-            StepFigures.entropy(answers),
-            any.avoided() != Sampler.Draw.NONE);
+        new SampledGroup(groups++, step, any.problem(), 0, tokens, List.of(), entropy, redrawn);
     grader.submit(group);
     return group;
   }

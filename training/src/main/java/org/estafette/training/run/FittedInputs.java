@@ -51,11 +51,8 @@ public record FittedInputs(RunInputs inputs, MachinePlan machine) implements Aut
           inputs.retain();
           return inputs;
         }
-        inputs
-            .notices()
-            .accept(
-                Notice.of(
-                    Label.MEMORY, "is short, so the workers here do not train during exchanges"));
+        String saving = "is short, so the workers here do not train during exchanges";
+        inputs.notices().accept(Notice.of(Label.MEMORY, saving));
       }
       return opener.open(config -> with("exchange.overlap", "false").apply(device.apply(config)));
     };

@@ -1,7 +1,7 @@
 package org.estafette.training.run;
 
 import java.util.Optional;
-import org.estafette.algorithm.reward.RewardTask;
+import java.util.function.Consumer;
 import org.estafette.memory.Footprint;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
@@ -62,13 +62,11 @@ public final class MachinePlanner {
   static MachinePlanner here(RunInputs inputs, Placement placement) {
     String missing = inputs.engine().missing();
     if (!missing.isEmpty() && (!placement.server() || placement.workers().count() > 0)) {
-      throw PlainCause.attach(
-          new ConfigException(
-              missing
-                  + (placement.server()
-                      ? "; with --invite and no --workers, only the machines that join need it"
-                      : "")),
-          EnginePython.MISSING);
+      String wayOut =
+          placement.server()
+              ? "; with --invite and no --workers, only the machines that join need it"
+              : "";
+      throw PlainCause.attach(new ConfigException(missing + wayOut), EnginePython.MISSING);
     }
     boolean rounds = !placement.server() && inputs.mayRoundBase();
     Placement here = placement.onDevices(inputs.engine().count());
@@ -127,22 +125,18 @@ public final class MachinePlanner {
       return other.orElseThrow(() -> whole.refusal("")).insteadOf(whole);
     }
     reportSavings(inputs, whole.wanted(), size);
+    Consumer<Notice> notices = inputs.notices();
     if (!placement.server() && !size.base().equals(whole.wanted().base())) {
-      inputs
-          .notices()
-          .accept(
-              Notice.caution(
-                  "other workers may have a more precise base model, and this node"
-                      + " validates with the quantized one; `train --set model.base="
-                      + size.base().orElseThrow()
-                      + "` gives all workers the same format"));
+      notices.accept(
+          Notice.caution(
+              "other workers may have a more precise base model, and this node"
+                  + " validates with the quantized one; `train --set model.base="
+                  + size.base().orElseThrow()
+                  + "` gives all workers the same format"));
     }
     if (whole.streams(size)) {
-      inputs
-          .notices()
-          .accept(
-              Notice.of(
-                  Label.MEMORY, "is short, so each validation reads the frozen model from disk"));
+      notices.accept(
+          Notice.of(Label.MEMORY, "is short, so each validation reads the frozen model from disk"));
     }
     boolean fewer = size.workers() < placement.workers().count();
     return new MachinePlan(
@@ -180,16 +174,7 @@ public final class MachinePlanner {
     ModelSection keys = plan.config().model();
     RunSize size = RunSize.of(keys, 1).withBatch(1);
     RunSize least = keys.recompute().isEmpty() ? size.recomputed() : size;
-    Engine.Setup setup =
-        new Engine.Setup(
-            plan,
-            inputs.feed(),
-            inputs.rewards().map(RewardTask.class::cast),
-            model,
-            least,
-            false,
-            inputs.devices(),
-            _ -> {});
+    Engine.Setup setup = inputs.engineSetup(plan, model, least, false, _ -> {});
     if (model.spec().whyNotBuiltIn().isPresent()) {
       return new WorkerNeed(0, 0, 0); // Each node's PyTorch has its own ways to save.
     }

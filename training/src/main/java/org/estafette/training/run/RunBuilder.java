@@ -8,7 +8,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.algorithm.server.InitialParameters;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.memory.Float32Vector;
@@ -17,6 +16,7 @@ import org.estafette.notice.Notice;
 import org.estafette.training.checkpoint.VectorDigests;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
+import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.estafette.training.engine.CoordinatorEngine;
@@ -126,18 +126,7 @@ public final class RunBuilder {
       WorkerDevices devices = inputs.devices();
       ConfiguredModel model = model(inputs, config, size, notices, opened);
       boolean streams = plan.engine().dividesModel() || (machine != null && machine.streamsBase());
-      Engine engine =
-          engine(
-              new Engine.Setup(
-                  plan,
-                  feed,
-                  inputs.rewards().map(RewardTask.class::cast),
-                  model,
-                  size,
-                  streams,
-                  devices,
-                  notices),
-              inputs);
+      Engine engine = engine(inputs.engineSetup(plan, model, size, streams, notices), inputs);
       opened.push(engine::close);
       if (machine != null) {
         engine.keepToPlan(machine.memory().spareBytes(), machine.memory().need().gpu());
@@ -146,13 +135,10 @@ public final class RunBuilder {
           Extensions.first(
                   RunExtension.class, e -> e.protection(plan, model.layout(), feed.budget()::steps))
               .orElse(Protection.NONE);
+      boolean room = machine == null || machine.hasRoomForLongRounds(model.layout().length());
+      InitialParameters initial = initial(config, model, size);
       ConfiguredCodecs codecs =
-          new ConfiguredCodecs(
-              config,
-              model.layout(),
-              devices.of(0),
-              initial(config, model, size),
-              machine == null || machine.hasRoomForLongRounds(model.layout().length()));
+          new ConfiguredCodecs(config, model.layout(), devices.of(0), initial, room);
       Exchange exchange =
           exchange(new Exchange.Setup(plan, feed, model.spec(), codecs, protection));
       Supplier<WorkerNeed> least =
@@ -193,13 +179,9 @@ public final class RunBuilder {
     if (sameDigest && inputs.model().has(size)) {
       return inputs.model();
     }
+    ModelSection keys = size.applyTo(config.model());
     ConfiguredModel other =
-        new ConfiguredModel(
-            config,
-            size.applyTo(config.model()),
-            inputs.feed().dataset(),
-            inputs.devices().of(0),
-            notices);
+        new ConfiguredModel(config, keys, inputs.feed().dataset(), inputs.devices().of(0), notices);
     opened.push(other::close);
     return other;
   }
@@ -246,14 +228,11 @@ public final class RunBuilder {
     return switch (kind) {
       case JAVA -> new JavaEngine(setup);
 
-      case SCRIPT ->
-          new ScriptEngine(
-              setup,
-              inputs.processes(),
-              plan.feed() == FeedKind.PROGRAMS_OWN
-                      || setup.model().spec().whyNotBuiltIn().isPresent()
-                  ? null
-                  : new JavaEngine(setup));
+      case SCRIPT -> {
+        boolean validates =
+            plan.feed() != FeedKind.PROGRAMS_OWN && setup.model().spec().whyNotBuiltIn().isEmpty();
+        yield new ScriptEngine(setup, inputs.processes(), validates ? new JavaEngine(setup) : null);
+      }
       case TORCH -> {
         TorchDevices torch = inputs.engine().torch();
         yield torch == null

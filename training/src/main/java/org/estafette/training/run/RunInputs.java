@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Documents;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.reward.RewardTask;
 import org.estafette.cache.UserCache;
 import org.estafette.format.data.file.UnreadableDataException;
 import org.estafette.format.data.stream.StreamedCorpus;
@@ -14,6 +15,7 @@ import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
+import org.estafette.training.engine.Engine;
 import org.estafette.training.feed.DataUse;
 import org.estafette.training.feed.Datasets;
 import org.estafette.training.feed.Feed;
@@ -24,6 +26,7 @@ import org.estafette.training.method.ConfiguredMethods;
 import org.estafette.training.method.ConfiguredPeers;
 import org.estafette.training.model.AdapterSettings;
 import org.estafette.training.model.ConfiguredModel;
+import org.estafette.training.model.RunSize;
 import org.estafette.training.model.VocabularyCheck;
 import org.estafette.training.plan.Circumstance;
 import org.estafette.training.plan.ConfigAdvice;
@@ -126,15 +129,8 @@ public final class RunInputs implements AutoCloseable {
       checkScore(data, use, functions, once);
       ChosenEngine engine = search.finish(!(use instanceof DataUse.Measured));
       try {
-        RunInputs inputs =
-            new RunInputs(
-                data,
-                facts.with(Circumstance.TORCH, engine.isTorch()),
-                functions,
-                rewards,
-                engine,
-                processes,
-                once);
+        facts = facts.with(Circumstance.TORCH, engine.isTorch());
+        RunInputs inputs = new RunInputs(data, facts, functions, rewards, engine, processes, once);
         if (use instanceof DataUse.New) {
           for (RunExtension extension : Extensions.all(RunExtension.class)) {
             extension.announce(data.config(), inputs.feed.budget().steps(), once);
@@ -205,6 +201,13 @@ public final class RunInputs implements AutoCloseable {
 
   public Feed feed() {
     return feed;
+  }
+
+  /** What an engine is made from, for a plan and a model that may differ from those here. */
+  Engine.Setup engineSetup(
+      RunPlan of, ConfiguredModel sized, RunSize size, boolean streams, Consumer<Notice> to) {
+    return new Engine.Setup(
+        of, feed, rewards.map(RewardTask.class::cast), sized, size, streams, devices(), to);
   }
 
   Optional<RunRewards> rewards() {

@@ -133,9 +133,7 @@ public record RunParts(
 
   /** What extensions want the user to know before these parts train. */
   public List<Notice> cautions() {
-    return Extensions.all(RunExtension.class).stream()
-        .flatMap(e -> e.cautions(this).stream())
-        .toList();
+    return Extensions.gather(RunExtension.class, e -> e.cautions(this)).toList();
   }
 
   /** The hosts that this machine starts in place of workers. */

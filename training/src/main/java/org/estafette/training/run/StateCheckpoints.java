@@ -118,12 +118,10 @@ public final class StateCheckpoints {
     this.protection = parts.protection();
     this.place = new CheckpointPlace(parts.config(), parts.feed());
     this.scriptFiles = ScriptFiles.beside(folder);
+    Optional<OptimizerSnapshot> snapshot = parts.exchange().optimizerSnapshot();
     this.inner =
-        parts
-            .exchange()
-            .optimizerSnapshot()
-            .map(s ->
-                new SavedOptimizer(s, ConfiguredMethods.optimizerName(parts.config()), layout));
+        snapshot.map(
+            s -> new SavedOptimizer(s, ConfiguredMethods.optimizerName(parts.config()), layout));
   }
 
   /** The worker's part of a checkpoint, which is written if it has been reserved. */

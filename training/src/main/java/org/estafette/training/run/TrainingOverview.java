@@ -118,14 +118,11 @@ public final class TrainingOverview {
     if (config.rewards().enabled()) {
       facts.put("reward", reward());
     }
+    int count = config.localSteps().count();
+    String steps = count + (count == 1 ? " local step" : " local steps");
     facts.put(
         "training",
-        Texts.format(
-            "%s, %d local %s (%s)",
-            optimizer(),
-            config.localSteps().count(),
-            config.localSteps().count() == 1 ? "step" : "steps",
-            config.localSteps().schedule().name()));
+        optimizer() + ", " + steps + " (" + config.localSteps().schedule().name() + ")");
     facts.putAll(parts.exchange().facts());
     return facts;
   }

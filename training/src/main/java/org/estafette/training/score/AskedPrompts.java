@@ -81,24 +81,19 @@ final class AskedPrompts {
       Answer given = answers.get(i);
       for (int row : asked.get(i)) {
         Answer right = records.get(row);
-        byRecord.put(
-            row,
+        Answer held =
             new Answer(
-                right.question(),
-                right.expected(),
-                given.written(),
-                given.tokens(),
-                given.ended()));
+                right.question(), right.expected(), given.written(), given.tokens(), given.ended());
+        byRecord.put(row, held);
       }
     }
     List<Integer> order = List.copyOf(byRecord.keySet());
-    return judge
-        .apply(List.copyOf(byRecord.values()))
-        .byPrompt(
-            asked.stream()
-                .limit(answers.size())
-                .map(rows ->
-                    rows.stream().mapToInt(row -> Collections.binarySearch(order, row)).toArray())
-                .toList());
+    List<int[]> prompts =
+        asked.stream()
+            .limit(answers.size())
+            .map(rows ->
+                rows.stream().mapToInt(row -> Collections.binarySearch(order, row)).toArray())
+            .toList();
+    return judge.apply(List.copyOf(byRecord.values())).byPrompt(prompts);
   }
 }

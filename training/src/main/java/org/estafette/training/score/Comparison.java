@@ -94,21 +94,17 @@ record Comparison(
         : "";
   }
 
-  private static @Nullable MatchResult last(Pattern pattern, String text) {
-    return LimitedText.search(text, all -> pattern.matcher(all).results().reduce((_, next) -> next))
-        .orElse(null);
-  }
-
-  private static @Nullable List<String> groups(@Nullable MatchResult match) {
-    return match == null
-        ? null
-        : IntStream.rangeClosed(1, match.groupCount())
-            .mapToObj(group -> Objects.toString(match.group(group), "").strip())
-            .toList();
-  }
-
   private static @Nullable Object captured(Pattern pattern, String text) {
-    List<String> groups = groups(last(pattern, text));
-    return groups != null && groups.size() == 1 ? groups.getFirst() : groups;
+    MatchResult last =
+        LimitedText.search(text, all -> pattern.matcher(all).results().reduce((_, next) -> next))
+            .orElse(null);
+    if (last == null) {
+      return null;
+    }
+    List<String> groups =
+        IntStream.rangeClosed(1, last.groupCount())
+            .mapToObj(group -> Objects.toString(last.group(group), "").strip())
+            .toList();
+    return groups.size() == 1 ? groups.getFirst() : groups;
   }
 }

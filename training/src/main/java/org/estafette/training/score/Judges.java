@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import org.estafette.format.answer.AnswerParser;
 import org.estafette.format.chat.Question;
 import org.estafette.training.config.section.EvaluationSection;
+import org.estafette.training.config.section.RewardsSection;
 
 /** Makes the judge for a score's name. */
 record Judges(ToolCalls calls, Set<String> columns, RewardProcess process) {
@@ -28,7 +29,9 @@ record Judges(ToolCalls calls, Set<String> columns, RewardProcess process) {
   /** {@code timeout} gives a function's time limit for a number of answers. */
   Judge of(String score, IntFunction<Duration> timeout) {
     if (EvaluationSection.isReward(score)) {
-      return new RewardFunction(score, calls, columns, process, timeout);
+      String function = score.substring(score.lastIndexOf(':') + 1);
+      var target = new RewardProcess.Target(RewardsSection.fileOf(score), function, columns);
+      return new RewardFunction(target, calls, process, timeout);
     }
     return switch (score) {
       case "exact" -> Comparison.exact();

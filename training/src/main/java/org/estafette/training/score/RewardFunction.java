@@ -1,13 +1,11 @@
 package org.estafette.training.score;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.estafette.training.config.PlainCause;
@@ -21,35 +19,21 @@ import org.estafette.training.config.setting.ConfigException;
  * has {@code global_step}, {@code max_steps}, {@code epoch} and {@code num_train_epochs}; in {@code
  * evaluate}, the step is 0. The first 20 lines that it prints are shown, and later ones go to the
  * log.
+ *
+ * @param timeout for a number of answers
  */
-final class RewardFunction implements Judge {
-  private final RewardProcess.Target target;
-  private final ToolCalls calls;
-  private final RewardProcess process;
-  private final IntFunction<Duration> timeout;
-
-  /**
-   * @param given as in "rewards.py:name"
-   * @param columns the names of those that the data has
-   * @param timeout for a number of answers
-   */
-  RewardFunction(
-      String given,
-      ToolCalls calls,
-      Set<String> columns,
-      RewardProcess process,
-      IntFunction<Duration> timeout) {
-    int colon = given.lastIndexOf(':');
-    Path file = Path.of(given.substring(0, colon));
-    String function = given.substring(colon + 1);
-    this.target = new RewardProcess.Target(file, function, columns);
-    this.calls = calls;
-    this.process = process;
-    this.timeout = timeout;
-    if (!Files.isRegularFile(file)) {
+record RewardFunction(
+    RewardProcess.Target target,
+    ToolCalls calls,
+    RewardProcess process,
+    IntFunction<Duration> timeout)
+    implements Judge {
+  RewardFunction {
+    if (!Files.isRegularFile(target.file())) {
       throw PlainCause.attach(
-          new ConfigException(
-              "there is no file " + file + " (expected one with the function " + function + ")"),
+          ConfigException.formatted(
+              "there is no file %s (expected one with the function %s)",
+              target.file(), target.name()),
           "the file of a reward function is missing");
     }
   }
@@ -95,20 +79,13 @@ final class RewardFunction implements Judge {
   }
 
   private Map<String, Object> row(Answer answer) {
-    return Map.of(
-        "prompt",
-        answer.question().asked(),
-        "completion",
-        answer.written().content(),
-        "reasoning",
-        answer.written().reasoning(),
-        "calls",
-        calls.madeIn(answer),
-        "ids",
-        answer.tokens(),
-        "expected",
-        answer.expected().result(),
-        "columns",
-        Objects.requireNonNull(PythonValues.of(answer.question().columns())));
+    return Map.ofEntries(
+        Map.entry("prompt", answer.question().asked()),
+        Map.entry("completion", answer.written().content()),
+        Map.entry("reasoning", answer.written().reasoning()),
+        Map.entry("calls", calls.madeIn(answer)),
+        Map.entry("ids", answer.tokens()),
+        Map.entry("expected", answer.expected().result()),
+        Map.entry("columns", Objects.requireNonNull(PythonValues.of(answer.question().columns()))));
   }
 }

@@ -91,15 +91,11 @@ public final class RewardProcess implements AutoCloseable {
   /** Sets what functions find in {@code trainer_state} from now on. */
   public void reached(long step, long steps, double epochs) {
     state =
-        Map.of(
-            "global_step",
-            step,
-            "max_steps",
-            steps,
-            "epoch",
-            epochs * step / Math.max(1, steps),
-            "num_train_epochs",
-            (long) Math.ceil(epochs));
+        Map.ofEntries(
+            Map.entry("global_step", step),
+            Map.entry("max_steps", steps),
+            Map.entry("epoch", epochs * step / Math.max(1, steps)),
+            Map.entry("num_train_epochs", (long) Math.ceil(epochs)));
   }
 
   /** Imports a function, so that the time for that is no part of a call's. */
@@ -153,21 +149,14 @@ public final class RewardProcess implements AutoCloseable {
     double seconds = Math.max(1, timeout.toMillis()) / 1e3;
     String request =
         Json.line(
-            Map.of(
-                "op",
-                op,
-                "file",
-                function.file().toString(),
-                "name",
-                function.name(),
-                "columns",
-                function.columns(),
-                "rows",
-                rows,
-                "state",
-                state,
-                "seconds",
-                seconds));
+            Map.ofEntries(
+                Map.entry("op", op),
+                Map.entry("file", function.file().toString()),
+                Map.entry("name", function.name()),
+                Map.entry("columns", function.columns()),
+                Map.entry("rows", rows),
+                Map.entry("state", state),
+                Map.entry("seconds", seconds)));
     Queue<String> printed = new LinkedBlockingQueue<>();
     Process running = started();
     FutureTask<Reply> exchange = new FutureTask<>(() -> exchange(running, request, printed));
@@ -240,12 +229,8 @@ public final class RewardProcess implements AutoCloseable {
           Files.copy(Objects.requireNonNull(code), copy.resolveSibling(name));
         }
       }
-      running =
-          Platform.current()
-              .processes()
-              .start(
-                  new ProcessBuilder(python, "-u", "-B", copy.toString())
-                      .redirectErrorStream(true));
+      ProcessBuilder builder = new ProcessBuilder(python, "-u", "-B", copy.toString());
+      running = Platform.current().processes().start(builder.redirectErrorStream(true));
       process = running;
       return running;
     } catch (IOException e) {
@@ -254,16 +239,14 @@ public final class RewardProcess implements AutoCloseable {
   }
 
   private static String findPython() {
-    return EnginePython.find().seen().stream()
-        .filter(Interpreter::runs)
-        .findFirst()
-        .orElseThrow(() ->
-            new JudgeFailure(
-                Remedy.NONE,
-                "cannot run: there is no Python (expected one in an active environment or on the"
-                    + " PATH)"))
-        .path()
-        .toString();
+    for (Interpreter python : EnginePython.find().seen()) {
+      if (python.runs()) {
+        return python.path().toString();
+      }
+    }
+    throw new JudgeFailure(
+        Remedy.NONE,
+        "cannot run: there is no Python (expected one in an active environment or on the PATH)");
   }
 
   private void checkOpen() {

@@ -80,11 +80,11 @@ public final class Rewards implements Judge {
         Question first = problems.questions().getFirst();
         throw PlainCause.attach(
             ConfigException.formatted(
-                    "--reward %s suits no problem: the expected answer in %s has %s (expected one"
-                        + " to compare with); name its field with --fields completion=FIELD. Only"
-                        + " FILE.py:FUNCTION and a regex:PATTERN without a capturing group need"
-                        + " none",
-                    part.name(), VisibleText.of(first.place()), lack.apply(first)),
+                "--reward %s suits no problem: the expected answer in %s has %s (expected one"
+                    + " to compare with); name its field with --fields completion=FIELD. Only"
+                    + " FILE.py:FUNCTION and a regex:PATTERN without a capturing group need"
+                    + " none",
+                part.name(), VisibleText.of(first.place()), lack.apply(first)),
             "a reward suits none of its problems");
       }
     }

@@ -108,16 +108,11 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
     }
     Float32Vector first = Float32Vector.allocate(mean.length());
     first.copyFrom(mean);
+    double longestStep = parts.peers().longestStep();
     CoordinatedPeer peer =
         parts
             .peers()
-            .newPeer(
-                SimulatedRun.RUN,
-                first,
-                fetches,
-                stepsBefore,
-                parts.peers().longestStep(),
-                new Reports(id));
+            .newPeer(SimulatedRun.RUN, first, fetches, stepsBefore, longestStep, new Reports(id));
     peer.observedBy(history.observer(id));
     peers.put(id, peer);
     if (started) {
@@ -153,16 +148,13 @@ final class SimulatedPeers implements SimulationListener, PeerMembership.Workers
     ticking = !peers.isEmpty();
     if (ticking) {
       double seconds = parts.config().peers().timeout().toNanos() / 1e9;
-      simulator
-          .get()
-          .call(
-              now() + seconds,
-              PeerId.SERVER,
-              _ -> {
-                ledger.tick(now());
-                scheduleTick();
-              });
+      simulator.get().call(now() + seconds, PeerId.SERVER, _ -> tick());
     }
+  }
+
+  private void tick() {
+    ledger.tick(now());
+    scheduleTick();
   }
 
   /** Asks a worker to leave in good order, as a signal does. */

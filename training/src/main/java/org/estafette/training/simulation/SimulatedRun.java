@@ -120,9 +120,9 @@ public final class SimulatedRun implements AutoCloseable {
   private long nextValidation;
   private boolean begun;
 
-  /** Whether a worker has kept training while its push was in flight. */
   private final boolean ownMailbox;
 
+  /** Whether a worker has kept training while its push was in flight. */
   private boolean overlapped;
 
   /**
@@ -147,7 +147,7 @@ public final class SimulatedRun implements AutoCloseable {
       RunMonitor monitor,
       @Nullable StateCheckpoints checkpoints,
       HistoryListener history) {
-    this(parts, monitor, checkpoints, history, null, null);
+    this(parts, monitor, checkpoints, history, null, null, false);
   }
 
   /** The same for a run into which faults may be {@linkplain #inject injected} at any time. */
@@ -157,7 +157,7 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /**
-   * For tests.
+   * Only tests give {@code resume} and {@code standIns}.
    *
    * @param resume a {@link #model} from which new workers go on, as those of a cluster do
    * @param standIns trainers in place of the engine's
@@ -168,18 +168,10 @@ public final class SimulatedRun implements AutoCloseable {
       @Nullable StateCheckpoints checkpoints,
       HistoryListener history,
       @Nullable ServerState resume,
-      @Nullable Supplier<LocalTrainer> standIns) {
-    this(parts, monitor, checkpoints, history, resume, standIns, false);
-  }
-
-  private SimulatedRun(
-      RunParts parts,
-      RunMonitor monitor,
-      @Nullable StateCheckpoints checkpoints,
-      HistoryListener history,
-      @Nullable ServerState resume,
       @Nullable Supplier<LocalTrainer> standIns,
       boolean takesFaults) {
+    this.parts = parts;
+    this.monitor = monitor;
     this.resume = resume;
     this.standIns = standIns;
     this.config = parts.config();
@@ -188,15 +180,10 @@ public final class SimulatedRun implements AutoCloseable {
     this.divided =
         Extensions.first(
                 DividedWorkers.Provider.class,
-                other ->
-                    other.divide(
-                        parts,
-                        this::lease,
-                        text -> monitor.event(now(), Metric.RunKind.NOTE, text)))
+                other -> other.divide(parts, this::lease, this::note))
             .orElse(null);
     this.firstWhole = divided == null ? 0 : divided.count();
-    this.parts = parts;
-    this.monitor = monitor;
+
     this.faults = ConfiguredFaults.plan(config);
     // The bundled plans name the server, and also serve for runs without one.
     ConfiguredFaults.checkSimulated(
@@ -227,8 +214,7 @@ public final class SimulatedRun implements AutoCloseable {
             Math.round(scale * parts.model().layout().length()),
             !config.withoutServer(),
             _ -> false,
-            text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.LINK.text(text)));
-
+            text -> note(EventTopic.LINK.text(text)));
     this.peers =
         parts.exchange() instanceof DecentralizedExchange
             ? new SimulatedPeers(parts, monitor, resume, this.history, this::peerSimulator)
@@ -273,32 +259,28 @@ public final class SimulatedRun implements AutoCloseable {
                 : Double.POSITIVE_INFINITY),
         this::participant,
         pool::lease,
-        withFigures((at, who, decision) -> {
-          overlapped |=
-              decision instanceof Decision.Assigned a && a.assignment().overlapped() != null;
-          if (who.isServer() || decision instanceof Decision.Wasted) {
-            if (decision instanceof Decision.Applied) {
-              exchanged();
-            }
-            monitor.decided(at, decision);
-          }
-        }),
+        new Decisions(),
         history,
         monitor::fault);
   }
 
-  private SimulationListener withFigures(SimulationListener decisions) {
-    return new SimulationListener() {
-      @Override
-      public void decided(double at, PeerId who, Decision decision) {
-        decisions.decided(at, who, decision);
+  /** Passes on to the monitor what happens in a run with a server. */
+  private final class Decisions implements SimulationListener {
+    @Override
+    public void decided(double at, PeerId who, Decision decision) {
+      overlapped |= decision instanceof Decision.Assigned a && a.assignment().overlapped() != null;
+      if (who.isServer() || decision instanceof Decision.Wasted) {
+        if (decision instanceof Decision.Applied) {
+          monitor.exchanged(simulator.pushBytes(), simulator.answerBytes());
+        }
+        monitor.decided(at, decision);
       }
+    }
 
-      @Override
-      public void trained(double at, PeerId who, TrainedRound round) {
-        monitor.figures(at, who, round.figures());
-      }
-    };
+    @Override
+    public void trained(double at, PeerId who, TrainedRound round) {
+      monitor.figures(at, who, round.figures());
+    }
   }
 
   /** Secrets of server and workers are derived from the seed, so that runs are reproducible. */
@@ -309,10 +291,6 @@ public final class SimulatedRun implements AutoCloseable {
       key[i] = (byte) CounterRandom.bits(seed, i);
     }
     return key;
-  }
-
-  private void exchanged() {
-    monitor.exchanged(simulator.pushBytes(), simulator.answerBytes());
   }
 
   private PeerSimulator peerSimulator() {
@@ -569,9 +547,7 @@ public final class SimulatedRun implements AutoCloseable {
       }
       monitor.reviewMachines(now(), this::whyUnused);
       if (peers == null && server() instanceof EncodingServer encoding) {
-        encoding
-            .takeNotes()
-            .forEach(text -> monitor.event(now(), Metric.RunKind.NOTE, EventTopic.LINK.text(text)));
+        encoding.takeNotes().forEach(text -> note(EventTopic.LINK.text(text)));
       }
       if (peers == null && config.simulation().parameters() > 0) {
         tellComputing();
@@ -638,8 +614,12 @@ public final class SimulatedRun implements AutoCloseable {
   private void announce(boolean last) {
     String text = validator.announcement(config, last);
     if (!text.isEmpty()) {
-      monitor.event(simulator.now(), Metric.RunKind.NOTE, text);
+      note(text);
     }
+  }
+
+  private void note(String text) {
+    monitor.event(now(), Metric.RunKind.NOTE, text);
   }
 
   private void validate(boolean sample, boolean last) {

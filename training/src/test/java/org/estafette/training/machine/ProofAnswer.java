@@ -11,7 +11,7 @@ public record ProofAnswer(double loss, byte[] gradient) {
   public static final ProofAnswer RIGHT = compute();
 
   private static ProofAnswer compute() {
-    ProofModel model = new ProofModel();
+    ProofModel model = ProofModel.small();
     Float32Vector gradient = Float32Vector.allocate(model.parameters().length());
     try (Device cpu = Devices.open("cpu")) {
       double loss = model.lossAndGradient(cpu, gradient);

@@ -257,7 +257,8 @@ final class CountedStepsTest {
             null,
             HistoryListener.NONE,
             resume,
-            () -> new Marking(layout, parts.feed().shards()));
+            () -> new Marking(layout, parts.feed().shards()),
+            false);
     run.start();
     return run;
   }

@@ -111,7 +111,8 @@ final class DecisionsTest {
                 null,
                 HistoryListener.NONE,
                 null,
-                () -> new StandIn(parts.model().layout().length(), decisions))) {
+                () -> new StandIn(parts.model().layout().length(), decisions),
+                false)) {
       run.start();
       run.run(() -> false, _ -> {});
       assertThat(run.finished()).isTrue();

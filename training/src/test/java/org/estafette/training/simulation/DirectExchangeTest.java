@@ -227,7 +227,8 @@ final class DirectExchangeTest {
               null,
               history == null ? HistoryListener.NONE : history,
               null,
-              drifting);
+              drifting,
+              false);
       Outcome outcome;
       try (history;
           run) {

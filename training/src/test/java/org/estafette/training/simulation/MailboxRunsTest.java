@@ -63,7 +63,8 @@ final class MailboxRunsTest {
                   null,
                   HistoryListener.NONE,
                   null,
-                  () -> new Marker(parts.model().layout().length()))) {
+                  () -> new Marker(parts.model().layout().length()),
+                  false)) {
         FlatVector x = run.server().parameters();
         double[] before = LongStream.range(0, x.length()).mapToDouble(x::get).toArray();
         run.start();

@@ -176,7 +176,8 @@ final class OnePassTest {
         null,
         HistoryListener.NONE,
         from,
-        () -> new MarkingTrainer(parts, rounds));
+        () -> new MarkingTrainer(parts, rounds),
+        false);
   }
 
   private List<String> finish(SimulatedRun run, List<MarkingTrainer.Round> rounds) {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.estafette.notice.Texts;
 import org.estafette.training.config.reference.UnknownKeyCheck;
 import org.estafette.training.config.setting.ConfigException;
@@ -53,15 +55,10 @@ final class FaultEntry {
 
   ConfigException invalid(String key, String expected) {
     ConfigValue value = section.get(key);
-    return new ConfigException(
-        path
-            + "."
-            + key
-            + (value == null
-                ? " is missing (" + section.origin().description() + ")"
-                : " = " + value.unwrapped() + " (" + value.origin().description() + ")")
-            + "; expected "
-            + expected);
+    String seen = value == null ? "is missing" : "= " + value.unwrapped();
+    String where = (value == null ? section : value).origin().description();
+    return ConfigException.formatted(
+        "%s.%s %s (%s); expected %s", path, key, seen, where, expected);
   }
 
   String text(String key, String expected) {
@@ -90,25 +87,22 @@ final class FaultEntry {
 
   double within(String key, double least, double most) {
     String expected = "a number, " + least + " … " + most;
-    try {
-      double value = Double.parseDouble(text(key, expected));
-      if (value >= least && value <= most) {
-        return value;
-      }
-    } catch (NumberFormatException e) {
-      // Reported below.
-    }
-    throw invalid(key, expected);
+    return parsed(key, expected, Double::valueOf, value -> value >= least && value <= most);
   }
 
   long integer(String key, long least, long most) {
     String expected = "a whole number, " + least + " … " + most;
+    return parsed(key, expected, Long::valueOf, value -> value >= least && value <= most);
+  }
+
+  private <T> T parsed(
+      String key, String expected, Function<String, T> parser, Predicate<T> valid) {
     try {
-      long value = Long.parseLong(text(key, expected));
-      if (value >= least && value <= most) {
+      T value = parser.apply(text(key, expected));
+      if (valid.test(value)) {
         return value;
       }
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException | com.typesafe.config.ConfigException e) {
       // Reported below.
     }
     throw invalid(key, expected);
@@ -129,20 +123,12 @@ final class FaultEntry {
   /** A duration in seconds, given as a number or as a HOCON duration. */
   double seconds(String key, double most) {
     String expected = "seconds, 0 … " + most + ", or a duration, for example 5s";
-    String text = text(key, expected);
-    double value;
-    try {
-      value =
-          text.matches("[-+0-9.eE]+")
-              ? Double.parseDouble(text)
-              : values.getDuration(key).toNanos() / 1e9;
-    } catch (NumberFormatException | com.typesafe.config.ConfigException e) {
-      throw invalid(key, expected);
-    }
-    if (!(value >= 0 && value <= most)) {
-      throw invalid(key, expected);
-    }
-    return value;
+    Function<String, Double> parser =
+        text ->
+            text.matches("[-+0-9.eE]+")
+                ? Double.parseDouble(text)
+                : values.getDuration(key).toNanos() / 1e9;
+    return parsed(key, expected, parser, value -> value >= 0 && value <= most);
   }
 
   double seconds(String key, double most, double otherwise) {

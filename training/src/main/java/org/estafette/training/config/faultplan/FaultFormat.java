@@ -4,7 +4,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -198,55 +198,42 @@ public final class FaultFormat {
   }
 
   private static Map<String, Object> values(Fault fault) {
-    Map<String, Object> m = new LinkedHashMap<>();
-    m.put("kind", FaultKind.of(fault).word());
-    switch (fault) {
-      case Fault.Kill f -> {
-        m.put("who", f.who().toString());
-        m.put("downtime", Double.isInfinite(f.downtime()) ? NEVER : (Object) f.downtime());
-      }
-      case Fault.Freeze f -> m.put("who", f.who().toString());
-      case Fault.Slow f -> {
-        m.put("who", f.who().toString());
-        m.put("factor", f.factor());
-      }
+    Map<String, Object> all = new HashMap<>(ownValues(fault));
+    all.put("kind", FaultKind.of(fault).word());
+    if (keys(FaultKind.of(fault)).contains("seconds")) {
+      all.put("seconds", fault.seconds());
+    }
+    return all;
+  }
+
+  private static Map<String, Object> ownValues(Fault fault) {
+    return switch (fault) {
+      case Fault.Kill(PeerId who, double downtime) ->
+          Map.of("who", who.toString(), "downtime", Double.isInfinite(downtime) ? NEVER : downtime);
+      case Fault.Freeze f -> Map.of("who", f.who().toString());
+      case Fault.Slow f -> Map.of("who", f.who().toString(), "factor", f.factor());
       case Fault.OfPart f -> {
-        m.putAll(values(f.fault()));
-        m.put(f.kind().name(), f.index());
+        Map<String, Object> ofWorker = values(f.fault());
+        ofWorker.put(f.kind().name(), f.index());
+        yield ofWorker;
       }
-      case Fault.Cut f -> {
-        m.put("from", f.from().toString());
-        m.put("to", f.to().toString());
-      }
-      case Fault.Partition f -> m.put("side", f.side().stream().map(PeerId::toString).toList());
-      case Fault.Lose f -> m.put("probability", f.probability());
-      case Fault.Delay f -> m.put("most", f.most());
-      case Fault.Duplicate f -> m.put("probability", f.probability());
-      case Fault.Reorder f -> {
-        m.put("probability", f.probability());
-        m.put("most", f.most());
-      }
-      case Fault.Corrupt f -> m.put("probability", f.probability());
-      case Fault.Poison f -> {
-        m.put("who", f.who().toString());
-        m.put("venom", f.venom().name().toLowerCase(Locale.ROOT));
-      }
-      case Fault.Isolate f -> m.put("who", f.who());
+      case Fault.Cut f -> Map.of("from", f.from().toString(), "to", f.to().toString());
+      case Fault.Partition f -> Map.of("side", f.side().stream().map(PeerId::toString).toList());
+      case Fault.Lose f -> Map.of("probability", f.probability());
+      case Fault.Delay f -> Map.of("most", f.most());
+      case Fault.Duplicate f -> Map.of("probability", f.probability());
+      case Fault.Reorder f -> Map.of("probability", f.probability(), "most", f.most());
+      case Fault.Corrupt f -> Map.of("probability", f.probability());
+      case Fault.Poison f ->
+          Map.of("who", f.who().toString(), "venom", f.venom().name().toLowerCase(Locale.ROOT));
+      case Fault.Isolate f -> Map.of("who", f.who());
       case Fault.OfNodes _, Fault.Drawn _ ->
           throw new IllegalArgumentException(
               FaultKind.text(fault) + " (expected a fault that has been aimed)");
-      case Fault.FillDisk f -> {}
-      case Fault.FillShm f -> {}
-      case Fault.KillDriver f -> m.put("who", f.who().toString());
-      case Fault.SkewClock f -> {
-        m.put("who", f.who().toString());
-        m.put("offset", f.offset());
-      }
-    }
-    if (keys(FaultKind.of(fault)).contains("seconds")) {
-      m.put("seconds", fault.seconds());
-    }
-    return m;
+      case Fault.FillDisk _, Fault.FillShm _ -> Map.of();
+      case Fault.KillDriver f -> Map.of("who", f.who().toString());
+      case Fault.SkewClock f -> Map.of("who", f.who().toString(), "offset", f.offset());
+    };
   }
 
   /** Reads the output of {@link #render}. Any other text is a {@link ConfigException}. */

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
 import org.estafette.fault.RandomFaultMix;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.HoconFile;
 
@@ -85,8 +85,8 @@ public final class FaultPlanReader {
     for (String top : config.root().keySet()) {
       if (!top.equals("faults")) {
         throw ConfigException.formatted(
-                "unknown key %s (%s); a fault plan is a section 'faults { … }'",
-                top, config.root().get(top).origin().description());
+            "unknown key %s (%s); a fault plan is a section 'faults { … }'",
+            top, config.root().get(top).origin().description());
       }
     }
     if (!(config.root().get("faults") instanceof ConfigObject root)) {
@@ -172,28 +172,14 @@ public final class FaultPlanReader {
 
   private static List<FaultKind> kinds(FaultEntry s) {
     String expected = "a list of kinds of faults, for example [kill, freeze, lose]";
-    if (!s.has("kinds")) {
+    List<String> words = s.words("kinds", expected);
+    if (words.isEmpty()) {
       throw s.invalid("kinds", expected);
     }
-    List<FaultKind> kinds = new ArrayList<>();
-    for (String word : s.words("kinds", expected)) {
-      kinds.add(
-          java.util.Arrays.stream(FaultKind.values())
-              .filter(k -> k.word().equals(word))
-              .findFirst()
-              .orElseThrow(() ->
-                  s.invalid(
-                      "kinds",
-                      "kinds of faults: "
-                          + String.join(
-                              ", ",
-                              java.util.Arrays.stream(FaultKind.values())
-                                  .map(FaultKind::word)
-                                  .toList()))));
+    List<String> known = Stream.of(FaultKind.values()).map(FaultKind::word).toList();
+    if (!known.containsAll(words)) {
+      throw s.invalid("kinds", "kinds of faults: " + String.join(", ", known));
     }
-    if (kinds.isEmpty()) {
-      throw s.invalid("kinds", expected);
-    }
-    return kinds;
+    return words.stream().map(word -> FaultKind.values()[known.indexOf(word)]).toList();
   }
 }

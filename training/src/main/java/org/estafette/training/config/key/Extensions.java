@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.estafette.training.config.setting.ConfigException;
 
 /** Finds the services that the modules under {@code extensions/} offer to the core. */
@@ -25,6 +27,16 @@ public final class Extensions {
   /** All that implement a service, in an order that does not depend on the class path. */
   public static <S> List<S> all(Class<S> service) {
     return FOUND.get(service).stream().map(service::cast).toList();
+  }
+
+  /** Whether one of them says yes. */
+  public static <S> boolean any(Class<S> service, Predicate<S> question) {
+    return all(service).stream().anyMatch(question);
+  }
+
+  /** The answers of all of them, one after the other. */
+  public static <S, T> Stream<T> gather(Class<S> service, Function<S, List<T>> question) {
+    return all(service).stream().map(question).flatMap(List::stream);
   }
 
   /** The first answer that one of them has; the later ones are not asked. */

@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.data.DataOrder;
@@ -255,9 +254,9 @@ public final class MethodKind<P extends MethodProvider> {
             && written.equals(method.getClass().getName())
             && !typed.test(kind.key)) {
           throw ConfigException.formatted(
-                  "the run has %s = %s (expected %s: an invited node takes a built-in method only"
-                      + " by its name)",
-                  kind.key, written, method.methodInfo().name());
+              "the run has %s = %s (expected %s: an invited node takes a built-in method only"
+                  + " by its name)",
+              kind.key, written, method.methodInfo().name());
         }
       }
     }
@@ -265,6 +264,11 @@ public final class MethodKind<P extends MethodProvider> {
 
   public Methods<P> methods() {
     return methods;
+  }
+
+  /** The options of the method with that name; none for a user's class. */
+  public List<Option<?>> optionsOf(String name) {
+    return methods.find(name).map(method -> method.methodInfo().options()).orElse(List.of());
   }
 
   /** Whether a name is that of a registered method, or is to be taken for that of a class. */
@@ -328,7 +332,7 @@ public final class MethodKind<P extends MethodProvider> {
     String name = registeredName(written);
     Map<String, String> own = v.map(ownSection());
     P registered = methods.find(name).orElse(null);
-    checkOtherOptions(v, registered == null ? List.of() : registered.methodInfo().options());
+    checkOtherOptions(v, optionsOf(name));
     if (registered == null) {
       if (!knows(name)) {
         throw v.invalid(
@@ -366,11 +370,8 @@ public final class MethodKind<P extends MethodProvider> {
 
   /** Names the methods that work with a strategy, for an error message. */
   public static String expectedFor(StrategyKind strategy, Methods<?> methods) {
-    return methods.all().stream()
-        .map(MethodProvider::methodInfo)
-        .filter(method -> method.strategies().contains(strategy))
-        .map(MethodInfo::name)
-        .collect(Collectors.joining(", ", "one that works with strategy = " + strategy + ": ", ""));
+    List<String> names = namesOf(methods, method -> method.strategies().contains(strategy));
+    return "one that works with strategy = " + strategy + ": " + String.join(", ", names);
   }
 
   /**
@@ -391,7 +392,9 @@ public final class MethodKind<P extends MethodProvider> {
       return Optional.empty();
     }
     String option = optionKey.substring(section().length() + 1);
-    List<String> users = having(option);
+    List<String> users =
+        namesOf(
+            methods, method -> method.options().stream().anyMatch(o -> o.name().equals(option)));
     String chosen = registeredName(all.getString(key));
     if (this == GRAPH && chosen.equals("auto")) {
       chosen = "ring"; // Or "binary-tree"; neither has options.
@@ -403,10 +406,10 @@ public final class MethodKind<P extends MethodProvider> {
         : Optional.empty();
   }
 
-  private List<String> having(String option) {
+  private static List<String> namesOf(Methods<?> methods, Predicate<MethodInfo> wanted) {
     return methods.all().stream()
         .map(MethodProvider::methodInfo)
-        .filter(m -> m.options().stream().anyMatch(o -> o.name().equals(option)))
+        .filter(wanted)
         .map(MethodInfo::name)
         .toList();
   }

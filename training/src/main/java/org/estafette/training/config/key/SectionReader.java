@@ -72,15 +72,9 @@ public final class SectionReader implements OptionReader {
 
   public ConfigException invalid(String key, String expected) {
     var value = raw(key);
-    return new ConfigException(
-        "estafette."
-            + key
-            + " = "
-            + value.unwrapped()
-            + " ("
-            + value.origin().description()
-            + "); expected "
-            + expected);
+    return ConfigException.formatted(
+        "estafette.%s = %s (%s); expected %s",
+        key, value.unwrapped(), value.origin().description(), expected);
   }
 
   /** The value as written, even if it is null, which {@link Config#getValue} rejects. */
@@ -94,19 +88,16 @@ public final class SectionReader implements OptionReader {
 
   /** Checks a method's option and returns it as written. */
   public Object check(String key, Option<?> option) {
-    Object given = forMethod(key);
-    if (given == null || option.read(given) == null) {
-      throw invalid(key, option.expected());
-    }
-    return given;
+    return checkAny(key, List.of(option));
   }
 
   /** Checks that one of these options accepts the value; the message is that of the first. */
-  void checkAny(String key, List<Option<?>> options) {
+  Object checkAny(String key, List<Option<?>> options) {
     Object given = forMethod(key);
     if (given == null || options.stream().allMatch(option -> option.read(given) == null)) {
       throw invalid(key, options.getFirst().expected());
     }
+    return given;
   }
 
   /** Methods get numbers and flags as such. A section may stand for a list here too. */

@@ -4,7 +4,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +49,9 @@ public final class UserClasses {
           given + "; expected " + expected + "a class on the class path" + HELP);
     } catch (NoSuchMethodException | IllegalAccessException | InstantiationException e) {
       throw ConfigException.formatted(
-              "%s cannot be instantiated; expected a public class, not abstract, with a public"
-                  + " constructor (%s)",
-              given, names(parameters, ", "));
+          "%s cannot be instantiated; expected a public class, not abstract, with a public"
+              + " constructor (%s)",
+          given, names(parameters, ", "));
     } catch (InvocationTargetException e) {
       throw failed(given + ": its constructor failed", e.getCause());
     } catch (ExceptionInInitializerError e) {

@@ -51,10 +51,7 @@ public final class ChosenMethods {
 
   /** The options of the method of that kind; none for a class of the user's. */
   public static List<Option<?>> options(MethodKind<?> kind, Config config) {
-    return kind.methods()
-        .find(Reference.chosen(kind, config))
-        .map(method -> method.methodInfo().options())
-        .orElse(List.of());
+    return kind.optionsOf(Reference.chosen(kind, config));
   }
 
   /** Whether a class of the user's reads the data. Each node may then have its own data. */

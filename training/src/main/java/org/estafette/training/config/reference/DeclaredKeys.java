@@ -90,8 +90,7 @@ public final class DeclaredKeys {
   public static final List<MethodKind<?>> KINDS =
       Stream.concat(
               MethodKind.BUILT_IN.stream(),
-              Extensions.all(SectionProvider.class).stream()
-                  .flatMap(extension -> extension.kinds().stream()))
+              Extensions.gather(SectionProvider.class, SectionProvider::kinds))
           .toList();
 
   private DeclaredKeys() {}
@@ -116,10 +115,9 @@ public final class DeclaredKeys {
   public static boolean accepts(String key, String value) {
     List<Option<?>> declared = new ArrayList<>(OF_SECTIONS.options());
     for (MethodKind<?> kind : KINDS) {
-      kind.options(OF_SECTIONS)
-          .values()
-          .forEach(
-              options -> options.forEach(option -> declared.add(option.under(kind.section()))));
+      kind.options(OF_SECTIONS).values().stream()
+          .flatMap(List::stream)
+          .forEach(option -> declared.add(option.under(kind.section())));
     }
     declared.removeIf(option -> !option.name().equals(key));
     return declared.isEmpty() || declared.stream().anyMatch(option -> option.read(value) != null);

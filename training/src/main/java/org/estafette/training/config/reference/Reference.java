@@ -89,15 +89,11 @@ public final class Reference {
     StringBuilder own = new StringBuilder();
     for (int i = 0; i < names.size(); i++) {
       MethodKind<?> kind = DeclaredKeys.KINDS.get(i);
-      kind.methods()
-          .find(names.get(i))
-          .ifPresent(chosen -> {
-            for (Option<?> option : chosen.methodInfo().options()) {
-              own.append(
-                  Texts.format(
-                      "estafette.%s.%s = %s\n", kind.section(), option.name(), option.literal()));
-            }
-          });
+      for (Option<?> option : kind.optionsOf(names.get(i))) {
+        own.append(
+            Texts.format(
+                "estafette.%s.%s = %s\n", kind.section(), option.name(), option.literal()));
+      }
     }
     return ConfigFactory.parseString(own.toString());
   }

@@ -37,11 +37,11 @@ public final class UnknownKeyCheck {
     if (given == null) {
       return;
     }
-    Config reference = Reference.CONFIG.getConfig("estafette");
+
     Set<String> known = new TreeSet<>();
-    collect("", reference.root(), known);
+    collect("", Reference.CONFIG.getObject("estafette"), known);
     List<String> problems = new ArrayList<>();
-    check("", given, reference, known, advice, problems);
+    check("", given, known, advice, problems);
     if (!problems.isEmpty()) {
       throw new ConfigException(String.join("\n", problems.stream().map(VisibleText::of).toList()));
     }
@@ -65,29 +65,24 @@ public final class UnknownKeyCheck {
   private static void check(
       String prefix,
       ConfigObject given,
-      Config reference,
       Set<String> known,
       BiFunction<String, Set<String>, String> advice,
       List<String> problems) {
     for (Map.Entry<String, ConfigValue> e : given.entrySet()) {
       String path = prefix + e.getKey();
       ConfigValue value = e.getValue();
+      String where = value.origin().description();
       if (!known.contains(path)) {
         problems.add(
-            "unknown key estafette."
-                + path
-                + " ("
-                + value.origin().description()
-                + "); "
-                + advice.apply(path, known));
-      } else if (hasKeys(reference.getValue(path))) {
+            "unknown key estafette." + path + " (" + where + "); " + advice.apply(path, known));
+      } else if (hasKeys(Reference.CONFIG.getValue("estafette." + path))) {
         if (value instanceof ConfigObject inner) {
-          check(path + ".", inner, reference, known, advice, problems);
+          check(path + ".", inner, known, advice, problems);
         } else {
           problems.add(
               Texts.format(
                   "estafette.%s = %s (%s): this key is a section, not a value",
-                  path, value.render(), value.origin().description()));
+                  path, value.render(), where));
         }
       }
     }
@@ -124,7 +119,7 @@ public final class UnknownKeyCheck {
       return (ConfigObject) value;
     }
     throw ConfigException.formatted(
-            "estafette = %s (%s): this key is a section, not a value",
-            value.render(), value.origin().description());
+        "estafette = %s (%s): this key is a section, not a value",
+        value.render(), value.origin().description());
   }
 }

@@ -1,7 +1,6 @@
 package org.estafette.training.config.rule;
 
 import java.util.List;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.reference.ChosenMethods;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Setting;
@@ -32,19 +31,18 @@ public final class Conflicts {
     for (Options options : ALL) {
       Setting method = run.get(options.method());
       if (method.isTuned() && !method.value().unwrapped().equals(options.having())) {
-        options.keys().stream()
-            .filter(key -> run.isSet(key) || run.isSet(ChosenMethods.asOption(key)))
-            .findFirst()
-            .ifPresent(key -> {
-              throw ConfigException.formatted(
-                      "%s is set, but the recipe adaptive has %s = %s, which has no such option"
-                          + " (expected %s = %s as well, or another recipe)",
-                      key,
-                      options.method(),
-                      method.value().unwrapped(),
-                      options.method(),
-                      options.having());
-            });
+        for (String key : options.keys()) {
+          if (run.isSet(key) || run.isSet(ChosenMethods.asOption(key))) {
+            throw ConfigException.formatted(
+                "%s is set, but the recipe adaptive has %s = %s, which has no such option"
+                    + " (expected %s = %s as well, or another recipe)",
+                key,
+                options.method(),
+                method.value().unwrapped(),
+                options.method(),
+                options.having());
+          }
+        }
       }
     }
   }

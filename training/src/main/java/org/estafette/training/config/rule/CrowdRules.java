@@ -230,8 +230,7 @@ final class CrowdRules {
     return (TuningRules.countsTokens(run) || isScript(run))
         && (run.hasServer() ? TuningRules.choosesMerging(run) : hasUsualPeers(run))
         && (run.hasStrategy("async") || hasUsualRounds(run))
-        && Extensions.all(RuleProvider.class).stream()
-            .noneMatch(other -> other.excludesScheduler(run))
+        && !Extensions.any(RuleProvider.class, other -> other.excludesScheduler(run))
         && run.hasDefault("schedule.scope");
   }
 

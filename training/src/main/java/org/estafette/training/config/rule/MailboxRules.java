@@ -2,7 +2,6 @@ package org.estafette.training.config.rule;
 
 import java.util.List;
 import org.estafette.algorithm.peer.PeerMailbox;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.key.UserClasses;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
@@ -44,9 +43,9 @@ final class MailboxRules {
     boolean added = begun != null && !names(new Draft(situation, begun), NESTEROV);
     if (names(run, NESTEROV) && run.isSet(MAILBOX) && added && !run.is(RULE, NESTEROV)) {
       throw ConfigException.formatted(
-              "mailbox = %s with %s = %s (expected %s, the method of that mailbox); leave out"
-                  + " mailbox to train with %3$s",
-              NESTEROV, RULE, run.text(RULE), NESTEROV);
+          "mailbox = %s with %s = %s (expected %s, the method of that mailbox); leave out"
+              + " mailbox to train with %3$s",
+          NESTEROV, RULE, run.text(RULE), NESTEROV);
     }
     return all;
   }

@@ -9,7 +9,6 @@ import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.reference.Reference;
@@ -74,9 +73,9 @@ final class Recipes {
       String given = run.values().get(key.equals(TUNING) ? RunKeys.TUNING : RunKeys.STRATEGY);
       if (!given.equalsIgnoreCase(String.valueOf(own.unwrapped()))) {
         throw ConfigException.formatted(
-                "%s = %s with recipe = %s (expected %s, as in that recipe); leave out one of the"
-                    + " two",
-                key, given, name, own.unwrapped());
+            "%s = %s with recipe = %s (expected %s, as in that recipe); leave out one of the"
+                + " two",
+            key, given, name, own.unwrapped());
       }
     }
     return false;

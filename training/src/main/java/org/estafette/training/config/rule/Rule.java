@@ -64,12 +64,9 @@ public record Rule(
 
   /** Puts a fact of the run in place of the {@code %s} in the reason. */
   public Rule naming(Function<Draft, Object> fact) {
-    return new Rule(
-        key,
-        applies,
-        value,
-        kind,
-        run -> String.format(Locale.ROOT, reason.apply(run), fact.apply(run)));
+    Function<Draft, String> named =
+        run -> String.format(Locale.ROOT, reason.apply(run), fact.apply(run));
+    return new Rule(key, applies, value, kind, named);
   }
 
   Reason reasonIn(Draft run) {

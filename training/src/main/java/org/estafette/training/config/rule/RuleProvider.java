@@ -53,6 +53,6 @@ public interface RuleProvider {
 
   /** The rules that {@code part} selects, from all extensions. */
   static List<Rule> ofAll(Function<RuleProvider, List<Rule>> part) {
-    return Extensions.all(RuleProvider.class).stream().map(part).flatMap(List::stream).toList();
+    return Extensions.gather(RuleProvider.class, part).toList();
   }
 }

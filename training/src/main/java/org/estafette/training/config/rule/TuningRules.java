@@ -325,7 +325,7 @@ public final class TuningRules {
   /** Whether tuning decides how pushes are combined: not if the user or a method fixes that. */
   static boolean choosesMerging(Draft run) {
     return (isAsync(run) || run.hasStrategy("sync"))
-        && Extensions.all(RuleProvider.class).stream().noneMatch(other -> other.needsMean(run))
+        && !Extensions.any(RuleProvider.class, other -> other.needsMean(run))
         && !mayHavePhases(run)
         && !run.is(SCHEDULE, "global-batch")
         && run.hasDefault("outer.averaging")
@@ -342,7 +342,7 @@ public final class TuningRules {
         && isAsync(run)
         && run.isOpen("outer.weight")
         && run.is("schedule.scope", "run")
-        && Extensions.all(RuleProvider.class).stream().noneMatch(other -> other.hasOwnWeights(run))
+        && !Extensions.any(RuleProvider.class, other -> other.hasOwnWeights(run))
         && !run.is("model.kind", "process");
   }
 

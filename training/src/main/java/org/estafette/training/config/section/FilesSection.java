@@ -48,7 +48,7 @@ public record FilesSection(boolean serveData, long cacheSize) {
   }
 
   public static FilesSection read(SectionReader v) {
-    boolean secret = Extensions.all(Secrecy.class).stream().anyMatch(s -> s.withholdsData(v));
+    boolean secret = Extensions.any(Secrecy.class, s -> s.withholdsData(v));
     return new FilesSection(v.get(SERVE_DATA).orElse(!secret), v.get(CACHE_SIZE));
   }
 }

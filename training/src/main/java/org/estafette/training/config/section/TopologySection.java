@@ -5,7 +5,6 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.Scope;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.key.Keys;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
@@ -78,10 +77,10 @@ public record TopologySection(
       int first = places.indexOf(places.get(place));
       if (first != place) {
         throw ConfigException.formatted(
-                "estafette.topology.places names %s for the places %s and %s (expected one place"
-                    + " for each node); give every node a --key of its own, and call the workers of"
-                    + " one node KEY-0, KEY-1, …",
-                places.get(place), first, place);
+            "estafette.topology.places names %s for the places %s and %s (expected one place"
+                + " for each node); give every node a --key of its own, and call the workers of"
+                + " one node KEY-0, KEY-1, …",
+            places.get(place), first, place);
       }
     }
     return places;

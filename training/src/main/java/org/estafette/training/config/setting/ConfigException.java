@@ -1,8 +1,8 @@
 package org.estafette.training.config.setting;
 
-import org.jspecify.annotations.Nullable;
-import org.estafette.notice.Texts;
 import com.google.errorprone.annotations.FormatMethod;
+import org.estafette.notice.Texts;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown for a configuration that cannot be used. The message says which key is wrong, what was
@@ -17,11 +17,11 @@ public final class ConfigException extends RuntimeException {
 
   public ConfigException(String message, Throwable cause) {
     super(message, cause);
-}
+  }
 
-/** One whose message is formatted as by {@link Texts#format}. */
-@FormatMethod
-public static ConfigException formatted(String format, @Nullable Object... values) {
-return new ConfigException(Texts.format(format, values));
-}
+  /** One whose message is formatted as by {@link Texts#format}. */
+  @FormatMethod
+  public static ConfigException formatted(String format, @Nullable Object... values) {
+    return new ConfigException(Texts.format(format, values));
+  }
 }

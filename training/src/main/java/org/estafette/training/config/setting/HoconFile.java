@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.format.chat.VisibleText;
-import org.estafette.notice.Texts;
 
 /** Parses HOCON files, in whatever encoding and with whatever line ends an editor saved them. */
 public final class HoconFile {
@@ -32,14 +31,9 @@ public final class HoconFile {
    */
   public static Config parse(Path file, String what, String hint) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw new ConfigException(
-          what
-              + " "
-              + file
-              + (Files.exists(file) ? " cannot be read" : " does not exist")
-              + " (expected a HOCON file"
-              + hint
-              + ")");
+      String fault = Files.exists(file) ? "cannot be read" : "does not exist";
+      throw ConfigException.formatted(
+          "%s %s %s (expected a HOCON file%s)", what, file, fault, hint);
     }
     if (Secrets.areIn(file.toFile())) {
       throw new ConfigException(
@@ -98,9 +92,9 @@ public final class HoconFile {
 
   private static ConfigException notPlain(String what, String found) {
     return ConfigException.formatted(
-            "%s has %s (expected plain values); no release of Estafette sends that, so do not join"
-                + " this run",
-            what, found);
+        "%s has %s (expected plain values); no release of Estafette sends that, so do not join"
+            + " this run",
+        what, found);
   }
 
   /** The library follows each kind of include itself unless the includer has its interface. */

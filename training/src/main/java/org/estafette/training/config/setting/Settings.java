@@ -192,15 +192,11 @@ public final class Settings {
    * when a model's name gets its commit.
    */
   public Source givenBy(String key) {
-    Setting setting = entries.get(key);
-    return setting == null
-        ? Source.DEFAULT
-        : setting
-            .history()
-            .map(Setting::source)
-            .filter(source -> source != Source.RULE)
-            .findFirst()
-            .orElse(Source.RULE);
+    if (!has(key)) {
+      return Source.DEFAULT;
+    }
+    Stream<Source> sources = get(key).history().map(Setting::source);
+    return sources.filter(source -> source != Source.RULE).findFirst().orElse(Source.RULE);
   }
 
   /** Whether the user has set the key, in whatever way. */

@@ -40,19 +40,13 @@ final class OptimizerSettings {
     for (int i = 0; i < layout.hidden().size(); i++) {
       for (HiddenMatrix matrix : HiddenMatrix.of(layout.hidden().get(i))) {
         matrices.add(
-            Map.of(
-                "offset",
-                matrix.offset(),
-                "stride",
-                matrix.stride(),
-                "rows",
-                matrix.rows(),
-                "columns",
-                matrix.columns(),
-                "turn",
-                layout.hiddenBefore() + i,
-                "scale",
-                muon.scale().of(matrix.rows(), matrix.columns())));
+            Map.ofEntries(
+                Map.entry("offset", matrix.offset()),
+                Map.entry("stride", matrix.stride()),
+                Map.entry("rows", matrix.rows()),
+                Map.entry("columns", matrix.columns()),
+                Map.entry("turn", layout.hiddenBefore() + i),
+                Map.entry("scale", muon.scale().of(matrix.rows(), matrix.columns()))));
       }
     }
     Map<String, Object> settings = new HashMap<>();

@@ -125,13 +125,10 @@ final class Replica implements AutoCloseable {
 
   private Map<String, ?> crossing(
       Float32Vector vector, boolean background, @Nullable Blocks fragment) {
-    return Map.of(
-        "mapped",
-        isMapped(vector),
-        "background",
-        background,
-        "fragment",
-        fragment == null ? Map.of() : fragment.describe());
+    return Map.ofEntries(
+        Map.entry("mapped", isMapped(vector)),
+        Map.entry("background", background),
+        Map.entry("fragment", fragment == null ? Map.of() : fragment.describe()));
   }
 
   private void send(String op, Float32Vector vector, @Nullable Blocks fragment) {
@@ -249,21 +246,14 @@ final class Replica implements AutoCloseable {
   private void begin(
       List<Sampler.Draw> draws, Sampling sampling, Set<Integer> stops, int vocabulary) {
     Map<String, ?> fields =
-        Map.of(
-            "lengths",
-            draws.stream().map(draw -> draw.prompt().length).toList(),
-            "limits",
-            draws.stream().map(Sampler.Draw::most).toList(),
-            "avoided",
-            draws.stream().map(Sampler.Draw::avoided).toList(),
-            "temperature",
-            sampling.temperature(),
-            "top_k",
-            sampling.topK(),
-            "stops",
-            stops,
-            "vocabulary",
-            vocabulary);
+        Map.ofEntries(
+            Map.entry("lengths", draws.stream().map(draw -> draw.prompt().length).toList()),
+            Map.entry("limits", draws.stream().map(Sampler.Draw::most).toList()),
+            Map.entry("avoided", draws.stream().map(Sampler.Draw::avoided).toList()),
+            Map.entry("temperature", sampling.temperature()),
+            Map.entry("top_k", sampling.topK()),
+            Map.entry("stops", stops),
+            Map.entry("vocabulary", vocabulary));
     ask("draw", fields, written(draws), MemorySegment.NULL);
   }
 

@@ -39,13 +39,11 @@ sealed interface StepInput {
   record Answers(Turns turns) implements StepInput {
     @Override
     public Map<String, ?> fields() {
-      return Map.of(
-          "terms",
-          turns.stepTokens(),
-          "turns",
+      List<?> lengths =
           turns.learned().stream()
               .map(turn -> List.of(turn.context().length, turn.advantages().length))
-              .toList());
+              .toList();
+      return Map.of("terms", turns.stepTokens(), "turns", lengths);
     }
 
     @Override

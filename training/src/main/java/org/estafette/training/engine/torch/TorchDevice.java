@@ -36,7 +36,7 @@ record TorchDevice(
         entry.path("precision").asText(),
         entry.path("build").asText(),
         entry.path("integrated").asBoolean(),
-        entry.path("options").valueStream().map(JsonNode::asText).toList(),
+        TorchProcess.texts(entry.path("options")),
         entry.path("uuid").asText());
   }
 

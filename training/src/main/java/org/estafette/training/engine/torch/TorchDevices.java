@@ -112,22 +112,20 @@ public final class TorchDevices implements AutoCloseable {
       if (traced.add(device.kind())) {
         Map<String, Object> there = new HashMap<>(request);
         there.put("kind of device", device.kind());
-        MemoryTrace other =
-            traces.of(
-                there,
-                () -> {
-                  try (TorchProcess process =
-                      new TorchProcess(python)) { // The first must not hold a second card.
-                    return trace(process, device, request);
-                  }
-                });
-        most =
-            other.weights() + other.activations() > most.weights() + most.activations()
-                ? other
-                : most;
+        MemoryTrace other = traces.of(there, () -> traceAlone(device, request));
+        if (other.weights() + other.activations() > most.weights() + most.activations()) {
+          most = other;
+        }
       }
     }
     return most;
+  }
+
+  /** The first process must not hold a second card. */
+  private JsonNode traceAlone(TorchDevice device, Map<String, Object> request) {
+    try (TorchProcess process = new TorchProcess(python)) {
+      return trace(process, device, request);
+    }
   }
 
   private static JsonNode trace(
@@ -154,18 +152,12 @@ public final class TorchDevices implements AutoCloseable {
     List<TorchDevice> used =
         proved.stream().limit(Math.max(1, workers)).map(Proved::device).toList();
     Map<String, String> facts = new LinkedHashMap<>();
+    String names = used.stream().map(TorchDevice::describe).collect(Collectors.joining(", "));
+    String precisions =
+        used.stream().map(TorchDevice::precision).distinct().collect(Collectors.joining(" and "));
     facts.put(
         "device",
-        used.stream().map(TorchDevice::describe).collect(Collectors.joining(", "))
-            + " through PyTorch "
-            + version
-            + ", in "
-            + used.stream()
-                .map(TorchDevice::precision)
-                .distinct()
-                .collect(Collectors.joining(" and "))
-            + "; "
-            + DeviceProof.AGREES);
+        names + " through PyTorch " + version + ", in " + precisions + "; " + DeviceProof.AGREES);
     if (!reason.isEmpty()) {
       facts.put("engine", "PyTorch, because " + reason);
     }

@@ -61,21 +61,17 @@ public final class TorchEngine implements Engine {
         new ConfiguredLoss(
             setup.plan(), setup.feed().dataset(), model::initialParameters, setup.notices());
     this.objective = TorchObjective.of(setup, loss);
-    TorchSession.Task task =
+    Map<String, Object> content = spec.transformersConfig();
+    this.recipe =
         spec.adapters()
-            .map(adapters ->
-                new TorchSession.Task(
-                    Recipe.of(spec.transformersConfig(), adapters).trainedBy(config),
-                    smaller -> smaller.map(model::openedBase).orElseGet(model::openedBase),
-                    mayRound ? smallerFormats(setup.size()) : List.of(),
-                    objective))
-            .orElseGet(() ->
-                new TorchSession.Task(
-                    new Recipe(spec.transformersConfig(), spec.base(), List.of()).trainedBy(config),
-                    _ -> null,
-                    List.of(),
-                    objective));
-    this.recipe = task.recipe();
+            .map(adapters -> Recipe.of(content, adapters))
+            .orElseGet(() -> new Recipe(content, spec.base(), List.of()))
+            .trainedBy(config);
+    boolean frozen = spec.adapters().isPresent();
+    TorchSession.Base base =
+        smaller -> frozen ? smaller.map(model::openedBase).orElseGet(model::openedBase) : null;
+    List<WeightFormat> formats = frozen && mayRound ? smallerFormats(setup.size()) : List.of();
+    TorchSession.Task task = new TorchSession.Task(recipe, base, formats, objective);
     this.sessions = IntStream.range(0, devices.count()).mapToObj(i -> session(i, task)).toList();
     Replica none =
         new Replica(

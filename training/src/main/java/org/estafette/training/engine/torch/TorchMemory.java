@@ -72,20 +72,12 @@ final class TorchMemory {
     int length = packs ? Math.max(longest, passes.tokens() / rows) : longest;
     int traced = Math.clamp(MOST_TRACED / length, 1, rows);
     Map<String, Object> request = request(recipe, setup.model());
-    request.putAll(
-        Map.of(
-            "op",
-            "trace",
-            "sequences",
-            traced,
-            "sequence_length",
-            length,
-            "packs",
-            packs,
-            "recomputes",
-            passes.recompute(),
-            "answers",
-            !evaluation().judge().isEmpty() || rollouts().isPresent()));
+    request.put("op", "trace");
+    request.put("sequences", traced);
+    request.put("sequence_length", length);
+    request.put("packs", packs);
+    request.put("recomputes", passes.recompute());
+    request.put("answers", !evaluation().judge().isEmpty() || rollouts().isPresent());
     this.trace = devices.trace(request);
     this.activations = withGaps(trace.activations() * rows / traced);
   }

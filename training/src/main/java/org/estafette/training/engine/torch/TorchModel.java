@@ -11,28 +11,14 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
-/** A replica as a CPU {@link Model}, for validation and for optimizers that only Java has. */
-final class TorchModel implements Model {
-  private final Replica replica;
-  private final Layout layout;
-  private final TorchObjective objective;
-  private final boolean sendsParameters;
-
-  /**
-   * @param replica closed with this
-   * @param sendsParameters false if the replica already has those that every call names
-   */
-  TorchModel(Replica replica, Layout layout, TorchObjective objective, boolean sendsParameters) {
-    this.replica = replica;
-    this.layout = layout;
-    this.objective = objective;
-    this.sendsParameters = sendsParameters;
-  }
-
-  @Override
-  public Layout layout() {
-    return layout;
-  }
+/**
+ * A replica as a CPU {@link Model}, for validation and for optimizers that only Java has.
+ *
+ * @param replica closed with this
+ * @param sendsParameters false if the replica already has those that every call names
+ */
+record TorchModel(Replica replica, Layout layout, TorchObjective objective, boolean sendsParameters)
+    implements Model {
 
   @Override
   public void initialize(Float32Vector parameters, long seed) {

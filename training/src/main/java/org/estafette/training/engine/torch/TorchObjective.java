@@ -75,17 +75,12 @@ sealed interface TorchObjective {
     @Override
     public void select(TorchProcess process) {
       process.ask(
-          Map.of(
-              "op",
-              "grpo",
-              "temperature",
-              method.temperature(),
-              "epsilon",
-              method.epsilon(),
-              "epsilon_high",
-              method.epsilonHigh(),
-              "beta",
-              method.beta()),
+          Map.ofEntries(
+              Map.entry("op", "grpo"),
+              Map.entry("temperature", method.temperature()),
+              Map.entry("epsilon", method.epsilon()),
+              Map.entry("epsilon_high", method.epsilonHigh()),
+              Map.entry("beta", method.beta())),
           reference == null ? List.of() : List.of(reference.segment()),
           MemorySegment.NULL);
     }

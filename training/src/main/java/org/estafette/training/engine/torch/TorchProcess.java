@@ -3,6 +3,8 @@ package org.estafette.training.engine.torch;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,33 +75,21 @@ final class TorchProcess implements AutoCloseable {
 
   /** Drops the process's model and replicas, selects a device, and returns a GPU's free bytes. */
   long use(TorchDevice device, int threads) {
-    return ask(Map.of(
-            "op",
-            "use",
-            "device",
-            device.name(),
-            "precision",
-            device.precision(),
-            "options",
-            device.options(),
-            "threads",
-            threads))
-        .path("free")
-        .asLong();
+    Map<String, Object> request = requestFor("use", device);
+    request.put("threads", threads);
+    return ask(request).path("free").asLong();
   }
 
   /** Has it drop its model, and go on with safer settings of its device. Its replicas stay. */
   JsonNode fallBack(TorchDevice safer) {
-    return ask(
-        Map.of(
-            "op",
-            "fall_back",
-            "device",
-            safer.name(),
-            "precision",
-            safer.precision(),
-            "options",
-            safer.options()));
+    return ask(requestFor("fall_back", safer));
+  }
+
+  private static Map<String, Object> requestFor(String op, TorchDevice device) {
+    Map<String, Object> request = new HashMap<>(Map.of("op", op, "device", device.name()));
+    request.put("precision", device.precision());
+    request.put("options", device.options());
+    return request;
   }
 
   /** Replaces the process's model and keeps its replicas. A null base trains all weights. */
@@ -120,15 +110,11 @@ final class TorchProcess implements AutoCloseable {
 
   private void freeze(int group, StoredWeights base, List<String> names) {
     List<StoredMatrix> matrices = names.stream().map(base::get).toList();
-    List<Map<String, Object>> tensors =
-        names.stream()
-            .map(name ->
-                Map.<String, Object>of(
-                    "shape",
-                    base.layout().get(name).shape(),
-                    "format",
-                    base.get(name).format().toString()))
-            .toList();
+    List<Map<String, ?>> tensors = new ArrayList<>();
+    for (String name : names) {
+      String format = base.get(name).format().toString();
+      tensors.add(Map.of("shape", base.layout().get(name).shape(), "format", format));
+    }
     ask(
         Map.of("op", "freeze", "group", group, "tensors", tensors),
         matrices.stream().map(StoredMatrix::bytes).toList(),

@@ -26,14 +26,8 @@ final class TorchProof {
 
   /** Replaces the process's model, which must no longer be needed. */
   static DeviceProof of(TorchProcess process, TorchDevice device) {
-    List<String> identity =
-        new ArrayList<>(
-            List.of(
-                "torch",
-                process.versions().toString(),
-                device.name(),
-                device.title(),
-                device.build()));
+    List<String> identity = new ArrayList<>(List.of("torch", process.versions().toString()));
+    identity.addAll(List.of(device.name(), device.title(), device.build()));
     // The machines of a cluster share their cache, and each calls its card cuda:0.
     identity.add(device.uuid());
     identity.addAll(device.options());

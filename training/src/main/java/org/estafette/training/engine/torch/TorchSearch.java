@@ -158,16 +158,11 @@ public final class TorchSearch implements AutoCloseable {
   }
 
   private static String lacksBuild(Interpreter python) {
-    return "the PyTorch of "
-        + python.path()
-        + " cannot use the "
-        + Gpus.forTraining().getFirst().describe()
-        + " ("
-        + INSTALL
-        + " gets the build for it"
-        + (python.source().equals(EnginePython.VARIABLE)
-            ? ", if you unset " + EnginePython.VARIABLE + ")"
-            : ")");
+    boolean named = python.source().equals(EnginePython.VARIABLE);
+    String unset = named ? ", if you unset " + EnginePython.VARIABLE : "";
+    return Texts.format(
+        "the PyTorch of %s cannot use the %s (%s gets the build for it%s)",
+        python.path(), Gpus.forTraining().getFirst().describe(), INSTALL, unset);
   }
 
   /** With the first of so many Pythons that has working devices among those that are wanted. */

@@ -135,17 +135,12 @@ final class TorchSession implements AutoCloseable {
    */
   void limit(long share, long cache, long prepacked, long expanded) {
     limits =
-        Map.of(
-            "op",
-            "limit",
-            "share",
-            share,
-            "cache",
-            cache,
-            "prepacked",
-            prepacked,
-            "expanded",
-            expanded);
+        Map.ofEntries(
+            Map.entry("op", "limit"),
+            Map.entry("share", share),
+            Map.entry("cache", cache),
+            Map.entry("prepacked", prepacked),
+            Map.entry("expanded", expanded));
   }
 
   /** Does work of many short requests, such as a text, without waiting for a step before each. */

@@ -3,10 +3,12 @@ package org.estafette.training.engine.torch;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.training.machine.ConfiguredThreads;
+import org.estafette.training.machine.DeviceProof;
 import org.estafette.training.machine.DeviceTrial;
 import org.estafette.training.machine.ProofModel;
 import org.estafette.training.process.ProcessFailure;
@@ -58,20 +60,11 @@ public final class TorchTrials implements AutoCloseable {
         Stream.concat(Stream.of(device.inPrecision(TorchDevice.FLOAT32)), timed.stream())
             .distinct()
             .toList()) {
-      String title =
-          (each.isCpu() ? "" : each.describe() + ", ")
-              + "PyTorch ("
-              + each.build()
-              + ") in "
-              + each.settings();
-      all &=
-          passes.test(
-              new DeviceTrial(
-                  each.name(),
-                  title,
-                  TorchProof.of(process(), each),
-                  () -> speed(each),
-                  () -> TorchProof.sampling(process(), each)));
+      String card = each.isCpu() ? "" : each.describe() + ", ";
+      String title = card + "PyTorch (" + each.build() + ") in " + each.settings();
+      DeviceProof proof = TorchProof.of(process(), each);
+      Supplier<String> sampling = () -> TorchProof.sampling(process(), each);
+      all &= passes.test(new DeviceTrial(each.name(), title, proof, () -> speed(each), sampling));
     }
     return all;
   }

@@ -30,8 +30,7 @@ public record EarlierPlace(RunConfig before, ServerState state) implements Resum
     if (text.mixture().start().equals(StreamPosition.START) && sameMixture(now.config())) {
       return SavedPlace.of(now, text, state);
     }
-    StreamPosition recorded =
-        StreamPosition.parse(before.source().getString("estafette." + StreamSection.POSITION));
+    StreamPosition recorded = StreamPosition.parse(before.text(StreamSection.POSITION));
     if (recorded.sample() > 0) {
       // A resume has changed the settings already, and has recorded what was used until then.
       return new SavedPlace("", recorded.encode());
@@ -46,13 +45,10 @@ public record EarlierPlace(RunConfig before, ServerState state) implements Resum
         StreamedCorpus.close(read);
       }
     } catch (UnreadableDataException | UncheckedIOException | ConfigException e) {
-      datasets
-          .notices()
-          .accept(
-              Notice.caution(
-                  "some text may be repeated: the checkpoint is of release 0.7.0, so only the"
-                      + " former data can tell what it has used, and "
-                      + e.getMessage()));
+      String caution =
+          "some text may be repeated: the checkpoint is of release 0.7.0, so only the"
+              + " former data can tell what it has used, and ";
+      datasets.notices().accept(Notice.caution(caution + e.getMessage()));
       return SavedPlace.of(now, text, state);
     }
   }

@@ -27,6 +27,7 @@ import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.data.token.TokenFolder;
 import org.estafette.format.data.token.TokenSplits;
 import org.estafette.notice.Texts;
+import org.estafette.platform.Folders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,9 +111,7 @@ final class FormerTokenFiles {
   }
 
   private static List<Path> list(Path folder) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.filter(Files::isRegularFile).sorted().toList();
-    }
+    return Folders.list(folder).stream().filter(Files::isRegularFile).sorted().toList();
   }
 
   /**
