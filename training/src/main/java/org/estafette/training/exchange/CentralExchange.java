@@ -144,11 +144,9 @@ public non-sealed class CentralExchange extends Exchange {
   public final ServerWorker newScriptWorker(
       long run, double timeout, PushEncoder encoder, InitialParameters own) {
     ServerWorker plain = plainWorker(run, timeout, Double.NaN, encoder);
-    return setup()
-        .protection()
-        .protect(
-            setup().codecs().encoding(plain, encoder, config.exchange().stepAhead(), own),
-            Protection.randomKey());
+    ServerWorker worker =
+        setup().codecs().encoding(plain, encoder, config.exchange().stepAhead(), own);
+    return setup().protection().protect(worker, Protection.randomKey());
   }
 
   /**

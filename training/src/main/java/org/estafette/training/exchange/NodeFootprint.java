@@ -21,7 +21,6 @@ import org.estafette.training.method.ConfiguredMethods;
  * @param remote workers at other nodes that this one serves
  */
 public record NodeFootprint(Exchange.Setup setup, long streamBytes, int local, int remote) {
-
   /**
    * The memory of a server with one model.
    *

@@ -81,7 +81,6 @@ public record ProofModel(
     ModelArchitecture architecture =
         ModelArchitecture.parse(Texts.format(CONFIG, width, inner, width / head, head));
     Layout layout = architecture.layout();
-
     LoraLayout adapters =
         new LoraLayout(new LoraConfig(8, 16, List.of(LoraConfig.ALL)), layout, false);
     Float32Vector parameters = random(adapters.adapters(), 0.25, SEED + 1);

@@ -24,12 +24,9 @@ public final class TransformersWeights {
   public static Map<String, List<Integer>> shapes(JsonNode config, String why) {
     JsonNode answer = ask(Map.of("op", "describe", "config", config), MemorySegment.NULL, why);
     Map<String, List<Integer>> shapes = new HashMap<>();
-    answer
-        .path("tensors")
-        .properties()
-        .forEach(tensor ->
-            shapes.put(
-                tensor.getKey(), tensor.getValue().valueStream().map(JsonNode::asInt).toList()));
+    for (var tensor : answer.path("tensors").properties()) {
+      shapes.put(tensor.getKey(), tensor.getValue().valueStream().map(JsonNode::asInt).toList());
+    }
     return shapes;
   }
 

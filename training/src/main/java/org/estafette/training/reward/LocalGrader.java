@@ -149,12 +149,8 @@ final class LocalGrader implements Grader {
   private void print(String line) {
     LOG.info("reward function: {}", line);
     if (++printed <= SHOWN_LINES + 1) {
-      notices.accept(
-          Notice.of(
-              Label.FUNCTION,
-              printed <= SHOWN_LINES
-                  ? line
-                  : "further output of the reward function is only in the log"));
+      String rest = "further output of the reward function is only in the log";
+      notices.accept(Notice.of(Label.FUNCTION, printed <= SHOWN_LINES ? line : rest));
     }
   }
 }

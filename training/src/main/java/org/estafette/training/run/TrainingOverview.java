@@ -140,13 +140,12 @@ public final class TrainingOverview {
     if (!config.model().adapter().isEmpty() && !config.model().loraConfig().isEmpty()) {
       return "those of " + config.model().adapter() + ", with their rank and alpha";
     }
-    return "LoRA of rank "
-        + lora.rank()
-        + " and alpha "
-        + DecimalText.plain(lora.alpha())
-        + (lora.targets().contains(LoraConfig.ALL)
-            ? " on all matrices of the blocks" + ends()
-            : " on " + String.join(", ", lora.targets()));
+    boolean all = lora.targets().contains(LoraConfig.ALL);
+    String targets =
+        all ? "all matrices of the blocks" + ends() : String.join(", ", lora.targets());
+    return Texts.format(
+        "LoRA of rank %d and alpha %s on %s",
+        lora.rank(), DecimalText.plain(lora.alpha()), targets);
   }
 
   private String ends() {

@@ -378,12 +378,11 @@ public final class SimulatedRun implements AutoCloseable {
     PushEncoder encoder = servers == 0 ? encoder(slot) : null;
     if (divided != null && slot < firstWhole) {
       DividedWorkers.Worker worker = divided.start(slot, incarnation, encoder);
-      return new SimulatedWorkerParts<>(
+      ServerWorker participant =
           parts
               .servers()
-              .newWorker(RUN, timeout, worker.stepSeconds(), encoder, key(slot, incarnation)),
-          worker.trainer(),
-          worker.time());
+              .newWorker(RUN, timeout, worker.stepSeconds(), encoder, key(slot, incarnation));
+      return new SimulatedWorkerParts<>(participant, worker.trainer(), worker.time());
     }
     // As among real machines, the server has to find out how fast each is.
     double seconds = nodes.isEmpty() ? stepSeconds(slot) : Double.NaN;
@@ -699,11 +698,9 @@ public final class SimulatedRun implements AutoCloseable {
         saved.tokens(), saved.localSteps(), parts.budget().batches(saved), saved.version());
     ScheduleState schedule = state.schedule();
     if (schedule != null) {
-      schedule
-          .workers()
-          .forEach(w ->
-              monitor.resumeRound(
-                  PeerId.worker(w.slot()), Objects.requireNonNullElse(w.share(), 1.0)));
+      for (var w : schedule.workers()) {
+        monitor.resumeRound(PeerId.worker(w.slot()), Objects.requireNonNullElse(w.share(), 1.0));
+      }
     }
     saved.workers().stream()
         .filter(WorkerRecord::live)
