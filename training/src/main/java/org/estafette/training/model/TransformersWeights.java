@@ -24,12 +24,9 @@ public final class TransformersWeights {
   public static Map<String, List<Integer>> shapes(JsonNode config, String why) {
     JsonNode answer = ask(Map.of("op", "describe", "config", config), MemorySegment.NULL, why);
     Map<String, List<Integer>> shapes = new HashMap<>();
-    answer
-        .path("tensors")
-        .properties()
-        .forEach(tensor ->
-            shapes.put(
-                tensor.getKey(), tensor.getValue().valueStream().map(JsonNode::asInt).toList()));
+    for (var tensor : answer.path("tensors").properties()) {
+      shapes.put(tensor.getKey(), tensor.getValue().valueStream().map(JsonNode::asInt).toList());
+    }
     return shapes;
   }
 
@@ -46,17 +43,12 @@ public final class TransformersWeights {
             .toList();
     Float32Vector weights = Float32Vector.allocate(layout.length());
     ask(
-        Map.of(
-            "op",
-            "initialize",
-            "config",
-            form.content(),
-            "seed",
-            seed,
-            "vector",
-            tensors,
-            "length",
-            layout.length()),
+        Map.ofEntries(
+            Map.entry("op", "initialize"),
+            Map.entry("config", form.content()),
+            Map.entry("seed", seed),
+            Map.entry("vector", tensors),
+            Map.entry("length", layout.length())),
         weights.segment(),
         why);
     return weights;

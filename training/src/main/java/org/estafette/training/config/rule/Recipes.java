@@ -9,7 +9,6 @@ import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.key.MethodKind;
 import org.estafette.training.config.reference.DeclaredKeys;
 import org.estafette.training.config.reference.Reference;
@@ -73,11 +72,10 @@ final class Recipes {
     if (key.equals(TUNING) || key.equals(STRATEGY)) {
       String given = run.values().get(key.equals(TUNING) ? RunKeys.TUNING : RunKeys.STRATEGY);
       if (!given.equalsIgnoreCase(String.valueOf(own.unwrapped()))) {
-        throw new ConfigException(
-            Texts.format(
-                "%s = %s with recipe = %s (expected %s, as in that recipe); leave out one of the"
-                    + " two",
-                key, given, name, own.unwrapped()));
+        throw ConfigException.formatted(
+            "%s = %s with recipe = %s (expected %s, as in that recipe); leave out one of the"
+                + " two",
+            key, given, name, own.unwrapped());
       }
     }
     return false;
