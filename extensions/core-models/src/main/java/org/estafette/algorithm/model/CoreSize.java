@@ -31,10 +31,8 @@ public record CoreSize(double width, int layers) {
    * @throws IllegalArgumentException if there are too few
    */
   public int layersOf(int all) {
-    if (layers > all) {
-      throw new IllegalArgumentException(
-          "core.layers = " + layers + " (expected at most the model's " + all + ")");
-    }
+    Require.argument(
+        layers <= all, "core.layers = %s (expected at most the model's %s)", layers, all);
     return layers == 0 ? all : layers;
   }
 }

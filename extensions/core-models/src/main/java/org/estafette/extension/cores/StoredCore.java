@@ -98,19 +98,17 @@ final class StoredCore implements ModelPart {
   public Optional<ModelExport> bareWeights() throws IOException {
     StoredCheckpoint checkpoint =
         StoredModel.isExternal(model) ? null : CheckpointLocator.open(model);
-    return checkpoint == null || ModelFolder.is(checkpoint.folder())
-        ? Optional.empty()
-        : Optional.of(weightsOf(checkpoint));
-  }
-
-  private static ModelExport weightsOf(StoredCheckpoint checkpoint) throws IOException {
+    if (checkpoint == null || ModelFolder.is(checkpoint.folder())) {
+      return Optional.empty();
+    }
+    RunConfig run = runOf(checkpoint.folder());
     try (RunParts parts =
-        RunBuilder.open(
-            runOf(checkpoint.folder()), new DataUse.Measured(false), ReadProgress.NONE, _ -> {})) {
+        RunBuilder.open(run, new DataUse.Measured(false), ReadProgress.NONE, _ -> {})) {
       Core core = ((CoreEngine) parts.engine()).slices();
       Float32Vector values = core.cutFrom(StateCheckpoints.parameters(checkpoint, parts.model()));
-      return new ModelExport(
-          core.layout(), values::view, Map.of(), UnaryOperator.identity(), Map.of(), Map.of());
+      return Optional.of(
+          new ModelExport(
+              core.layout(), values::view, Map.of(), UnaryOperator.identity(), Map.of(), Map.of()));
     }
   }
 
@@ -174,9 +172,7 @@ final class StoredCore implements ModelPart {
   @Override
   public void close() throws IOException {
     if (temporary != null) {
-      for (Path file : Folders.walk(temporary).reversed()) {
-        Platform.current().files().deleteUnlessInUse(file);
-      }
+      Platform.current().files().deleteTreeUnlessInUse(temporary);
     }
   }
 }

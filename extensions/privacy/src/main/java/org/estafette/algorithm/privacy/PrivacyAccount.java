@@ -19,7 +19,6 @@ public final class PrivacyAccount {
    * @param noise standard deviation of the noise, relative to the most that one shard of the data
    *     can change the sum
    * @param sampling probability with which a shard is used in a round
-   * @param count how many rounds
    */
   public record Rounds(double noise, double sampling, long count) {
     public Rounds {

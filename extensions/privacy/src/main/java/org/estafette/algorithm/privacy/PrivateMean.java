@@ -20,7 +20,6 @@ public final class PrivateMean implements Aggregation {
    * The privacy guarantee and the mechanism's parameters.
    *
    * @param epsilon ε after which the run ends
-   * @param delta δ
    * @param clip largest norm of a push
    * @param noise deviation of the noise, relative to {@code clip}
    * @param sampling probability with which a worker takes part in a round

@@ -29,19 +29,7 @@ public final class AlternatingTrainer implements LocalTrainer {
   /** How many numbers of the saved state precede those of the two optimizers. */
   private static final int OWN_NUMBERS = 3;
 
-  private static final TrainedRound NOTHING =
-      new TrainedRound(
-          0,
-          0,
-          Double.NaN,
-          Double.NaN,
-          0,
-          Double.NaN,
-          Double.NaN,
-          false,
-          0,
-          Coverage.ALL,
-          Map.of());
+  private static final TrainedRound NOTHING = new TrainedRound(0, 0, Double.NaN, Double.NaN, 0);
 
   private final Core core;
   private final DeviceTrainer ofFull;

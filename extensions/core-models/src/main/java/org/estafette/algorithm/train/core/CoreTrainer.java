@@ -1,6 +1,8 @@
 package org.estafette.algorithm.train.core;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.estafette.algorithm.model.Core;
@@ -137,27 +139,21 @@ public final class CoreTrainer implements LocalTrainer {
 
   /** A core's state in vectors of the full model's length, which is how checkpoints store them. */
   static TrainerState spread(Core core, TrainerState state) {
-    List<FlatVector> moments =
-        state.moments().stream()
-            .map(part -> {
-              FlatVector whole = part.precision().zeros(core.full().length());
-              core.scatter(part, whole);
-              return whole;
-            })
-            .toList();
-    return new TrainerState(state.optimizerStep(), moments, state.numbers());
+    return resized(state, core.full().length(), core::scatter);
   }
 
   /** The reverse of {@link #spread(Core, TrainerState)}. */
   static TrainerState cut(Core core, TrainerState state) {
-    List<FlatVector> moments =
-        state.moments().stream()
-            .map(whole -> {
-              FlatVector part = whole.precision().zeros(core.layout().length());
-              core.gather(whole, part);
-              return part;
-            })
-            .toList();
+    return resized(state, core.layout().length(), core::gather);
+  }
+
+  private static TrainerState resized(
+      TrainerState state, long length, BiConsumer<FlatVector, FlatVector> copy) {
+    List<FlatVector> moments = new ArrayList<>();
+    for (FlatVector from : state.moments()) {
+      moments.add(from.precision().zeros(length));
+      copy.accept(from, moments.getLast());
+    }
     return new TrainerState(state.optimizerStep(), moments, state.numbers());
   }
 

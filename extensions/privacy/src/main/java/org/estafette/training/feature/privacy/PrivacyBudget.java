@@ -9,6 +9,7 @@ import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.exchange.Protection;
+import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 
 /** A run's budget of differential privacy: what is spent, and the noise for what remains. */
@@ -17,6 +18,7 @@ public final class PrivacyBudget implements Protection.Account {
   private static final double USED_UP = 0.999;
 
   private final RunConfig config;
+  private final PrivacySection keys;
   private final LongSupplier steps;
   private volatile PrivacyAccount account = new PrivacyAccount(List.of());
   private long version;
@@ -30,11 +32,12 @@ public final class PrivacyBudget implements Protection.Account {
    */
   public PrivacyBudget(RunConfig config, LongSupplier steps) {
     this.config = config;
+    this.keys = PrivacySection.of(config);
     this.steps = steps;
   }
 
   public boolean limited() {
-    return PrivacySection.of(config).differentiallyPrivate();
+    return keys.differentiallyPrivate();
   }
 
   /**
@@ -56,23 +59,19 @@ public final class PrivacyBudget implements Protection.Account {
 
   @Override
   public Map<String, Object> fields() {
-    PrivacySection keys = PrivacySection.of(config);
     double epsilon = account.epsilon(keys.delta());
-    return Map.of(
-        PrivacySpent.EPSILON,
-        epsilon,
-        PrivacySpent.FIELD,
-        new PrivacySpent(epsilon, keys.delta(), keys.epsilon(), account.rounds()));
+    PrivacySpent spent = new PrivacySpent(epsilon, keys.delta(), keys.epsilon(), account.rounds());
+    return Map.of(PrivacySpent.EPSILON, epsilon, PrivacySpent.FIELD, spent);
   }
 
   @Override
   public Map<String, byte[]> files() throws IOException {
     // A copy, because the server may charge the next round meanwhile.
     List<Rounds> spent = account.spent();
-    double delta = PrivacySection.of(config).delta();
+    double epsilon = new PrivacyAccount(spent).epsilon(keys.delta());
     return Map.of(
         SavedPrivacy.FILE,
-        new SavedPrivacy(new PrivacyAccount(spent).epsilon(delta), delta, spent).json());
+        Json.LINES.writeValueAsBytes(new SavedPrivacy(epsilon, keys.delta(), spent)));
   }
 
   /** The mechanism of the coming rounds. Unless set, its noise makes the budget last to the end. */
@@ -84,8 +83,7 @@ public final class PrivacyBudget implements Protection.Account {
   }
 
   private PrivateMean.Plan calibrate() {
-    PrivacySection privacy = PrivacySection.of(config);
-    PrivateMean.Plan set = privacy.plan(config.workers(), config.shards(), privacy.noise());
+    PrivateMean.Plan set = keys.plan(config.workers(), config.shards(), keys.noise());
     if (set.noise() > 0) {
       return set;
     }
@@ -109,8 +107,7 @@ public final class PrivacyBudget implements Protection.Account {
   }
 
   private boolean affords(Rounds more) {
-    return account.affords(
-        more, PrivacySection.of(config).epsilon(), PrivacySection.of(config).delta());
+    return account.affords(more, keys.epsilon(), keys.delta());
   }
 
   public boolean exhausted() {
@@ -123,10 +120,7 @@ public final class PrivacyBudget implements Protection.Account {
   }
 
   private long rounds(long localSteps) {
-    double perRound =
-        PrivacySection.of(config).sampling()
-            * config.workers().count()
-            * config.localSteps().count();
+    double perRound = keys.sampling() * config.workers().count() * config.localSteps().count();
     return Math.max(1, (long) Math.ceil(localSteps / perRound));
   }
 }

@@ -2,13 +2,12 @@ package org.estafette.training.feature.privacy;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
-import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.record.RunFolder;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,10 @@ record PrivacyHistory(
     List<Rounds> unrecorded) {
 
   static PrivacyHistory read(RunFolder folder) throws IOException {
-    StoredCheckpoint newest = newestIn(folder);
+    StoredCheckpoint newest =
+        Files.isDirectory(folder.checkpoints())
+            ? new CheckpointStore(folder.checkpoints(), 1).latest().checkpoint()
+            : null;
     SavedPrivacy saved = newest == null ? null : SavedPrivacy.in(newest);
     List<Rounds> recorded = new PrivacyLedger(folder).read();
     List<Rounds> unrecorded =
@@ -38,21 +40,9 @@ record PrivacyHistory(
     return new PrivacyHistory(newest, saved, recorded, unrecorded);
   }
 
-  static @Nullable StoredCheckpoint newestIn(RunFolder folder) throws IOException {
-    return Files.isDirectory(folder.checkpoints())
-        ? new CheckpointStore(folder.checkpoints(), 1).latest().checkpoint()
-        : null;
-  }
-
-  static RunConfig recordedConfig(RunFolder folder) {
-    return ConfigReader.recorded(folder.config());
-  }
-
   /** Every round that anyone may have seen. */
   List<Rounds> all() {
-    List<Rounds> all = new ArrayList<>(recorded);
-    all.addAll(unrecorded);
-    return all;
+    return Stream.concat(recorded.stream(), unrecorded.stream()).toList();
   }
 
   long version() {

@@ -1,5 +1,6 @@
 package org.estafette.training.feature.privacy;
 
+import com.google.errorprone.annotations.FormatMethod;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.notice.Texts;
+import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.record.RunFolder;
@@ -40,28 +42,26 @@ public final class PrivateResume {
     if (account.rounds() == 0) {
       if (wanted && history.version() > 0) {
         throw refusal(
-            Texts.format(
-                "estafette.privacy.epsilon = %s, but the run in %s has trained without noise"
-                    + " (expected off: no epsilon holds for its model); %s",
-                PrivacySection.of(config).epsilon(), folder.path(), NEW_RUN));
+            "estafette.privacy.epsilon = %s, but the run in %s has trained without noise"
+                + " (expected off: no epsilon holds for its model); %s",
+            PrivacySection.of(config).epsilon(), folder.path(), NEW_RUN);
       }
       return;
     }
     if (!wanted) {
       throw refusal(
-          Texts.format(
-              "estafette.privacy.epsilon = off, but the run in %s is differentially private"
-                  + " (expected a budget: one round without noise ends the guarantee); to train"
-                  + " without one, start a new run from its model with --init or --model",
-              folder.path()));
+          "estafette.privacy.epsilon = off, but the run in %s is differentially private"
+              + " (expected a budget: one round without noise ends the guarantee); to train"
+              + " without one, start a new run from its model with --init or --model",
+          folder.path());
     }
-    checkSplit(PrivacyHistory.recordedConfig(folder), config);
+    checkSplit(ConfigReader.recorded(folder.config()), config);
     checkBudget(folder, config, history, account);
   }
 
   private static boolean hadNoServer(RunFolder folder) {
     try {
-      return PrivacyHistory.recordedConfig(folder).withoutServer();
+      return ConfigReader.recorded(folder.config()).withoutServer();
     } catch (ConfigException e) {
       return false; // The new settings may be there to mend the recorded ones.
     }
@@ -72,15 +72,14 @@ public final class PrivateResume {
     PrivacySection privacy = PrivacySection.of(config);
     if (privacy.differentiallyPrivate() || (privacy.masked() && config.withoutServer())) {
       throw refusal(
-          Texts.format(
-              "the run in %s was never private, whatever its settings say: %s",
-              folder.path(), privacy.withoutServer()));
+          "the run in %s was never private, whatever its settings say: %s",
+          folder.path(), privacy.withoutServer());
     }
   }
 
   private static boolean wasPrivate(RunFolder folder) throws IOException {
     try {
-      return PrivacySection.of(PrivacyHistory.recordedConfig(folder)).differentiallyPrivate()
+      return PrivacySection.of(ConfigReader.recorded(folder.config())).differentiallyPrivate()
           || !new PrivacyLedger(folder).read().isEmpty();
     } catch (ConfigException e) {
       // The new settings may be there to mend the recorded ones.
@@ -118,10 +117,9 @@ public final class PrivateResume {
   private static void checkSame(String key, Object before, Object now) {
     if (!before.equals(now)) {
       throw refusal(
-          Texts.format(
-              "estafette.%s = %s would split the data anew, but epsilon holds for each shard as it"
-                  + " was (expected %s); add --set %s=%s, or %s",
-              key, now, before, key, before, NEW_RUN));
+          "estafette.%s = %s would split the data anew, but epsilon holds for each shard as it"
+              + " was (expected %s); add --set %s=%s, or %s",
+          key, now, before, key, before, NEW_RUN);
     }
   }
 
@@ -136,34 +134,32 @@ public final class PrivateResume {
             account.epsilon(delta), PrivacySection.of(config).epsilon(), delta, account.rounds());
     if (history.newest() == null) {
       throw refusal(
-          Texts.format(
-              "the run in %s has no intact checkpoint, but %s. That adds to the epsilon of a new"
-                  + " run on the same data: estafette train %s",
-              folder.path(), spent, folder.config()));
+          "the run in %s has no intact checkpoint, but %s. That adds to the epsilon of a new"
+              + " run on the same data: estafette train %s",
+          folder.path(), spent, folder.config());
     }
     if (history.stepsDone() >= history.stepsOf(config)) {
       throw refusal(
-          Texts.format(
-              "the run in %s has finished its %d tokens and %s; train it further with --tokens N"
-                  + " --set privacy.epsilon=TOTAL --resume",
-              folder.path(), config.tokens(), spent));
+          "the run in %s has finished its %d tokens and %s; train it further with --tokens N"
+              + " --set privacy.epsilon=TOTAL --resume",
+          folder.path(), config.tokens(), spent);
     }
     if (budget.exhausted()) {
       double needed = account.epsilonAfter(budget.plan().cost(budget.roundsLeft()), delta);
       throw refusal(
-          Texts.format(
-              "the run in %s %s (expected enough left for another round). More training needs a"
-                  + " larger budget, which includes what was spent: --set privacy.epsilon=%.1f"
-                  + " covers the remaining %d rounds at noise %.2f",
-              folder.path(),
-              spent,
-              Math.ceil(10 * needed) / 10,
-              budget.roundsLeft(),
-              budget.plan().noise()));
+          "the run in %s %s (expected enough left for another round). More training needs a"
+              + " larger budget, which includes what was spent: --set privacy.epsilon=%.1f"
+              + " covers the remaining %d rounds at noise %.2f",
+          folder.path(),
+          spent,
+          Math.ceil(10 * needed) / 10,
+          budget.roundsLeft(),
+          budget.plan().noise());
     }
   }
 
-  private static ConfigException refusal(String why) {
-    return new ConfigException("--resume: " + why);
+  @FormatMethod
+  private static ConfigException refusal(String format, Object... values) {
+    return new ConfigException("--resume: " + Texts.format(format, values));
   }
 }

@@ -14,6 +14,7 @@ import org.estafette.notice.Notice;
 import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
+import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.feed.StepBudget;
@@ -140,7 +141,7 @@ final class PrivateRun {
       // An account without rounds says nothing about noise.
       return saved == null || saved.rounds().isEmpty() ? null : saved;
     }
-    RunConfig recorded = PrivacyHistory.recordedConfig(run);
+    RunConfig recorded = ConfigReader.recorded(run.config());
     PrivacySection privacy = PrivacySection.of(recorded);
     if (!privacy.differentiallyPrivate() || recorded.withoutServer()) {
       return null;

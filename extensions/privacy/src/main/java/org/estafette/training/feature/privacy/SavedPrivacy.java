@@ -23,8 +23,4 @@ record SavedPrivacy(double epsilon, double delta, List<Rounds> rounds) {
         ? Json.LINES.readValue(checkpoint.file(FILE), SavedPrivacy.class)
         : null;
   }
-
-  public byte[] json() throws IOException {
-    return Json.LINES.writeValueAsBytes(this);
-  }
 }
