@@ -1,17 +1,22 @@
 package org.estafette.training.checkpoint;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.estafette.format.model.Transformers;
+import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.format.tokenizer.ChatTemplates;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Require;
+import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,50 +72,86 @@ public final class Checkpoint {
     return tensor -> vector + "/" + tensor;
   }
 
-  String run() {
-    return run;
-  }
-
   long version() {
     return version;
   }
 
-  /** Null if the model is composite. */
-  @Nullable NamedVector model() {
-    return model;
+  /** Refuses NaN and infinity. A composite model is checked as it is written. */
+  void requireFinite() throws CheckpointException {
+    if (model != null) {
+      requireFinite(model);
+    }
+    for (NamedVector vector : vectors) {
+      requireFinite(vector);
+    }
   }
 
-  @Nullable CompositeWriter composite() {
-    return composite;
+  private void requireFinite(NamedVector v) throws CheckpointException {
+    if (v.vector().isFinite()) {
+      return;
+    }
+    for (TensorSpec spec : v.layout().tensors()) {
+      for (long i = 0; i < spec.size(); i++) {
+        double value = v.vector().get(spec.offset() + i);
+        if (!Double.isFinite(value)) {
+          throw new CheckpointException(
+              Texts.format(
+                  "version %d of run %s: %s, tensor %s: element %d is %s"
+                      + " (expected finite numbers; the checkpoint is not written)",
+                  version, run, v.name(), spec.name(), i, value));
+        }
+      }
+    }
   }
 
-  UnaryOperator<String> modelNames() {
-    return modelNames;
+  /** Writes all its files but the manifest. */
+  void writeTo(FolderWriter out) throws IOException {
+    if (model == null) {
+      Objects.requireNonNull(composite).writeTo(compositeOutput(out));
+    } else if (scriptWeights != null) {
+      scriptWeights.write(model, out);
+    } else {
+      new WeightWriter(
+              SafetensorsWriter.ofVector(model.vector()), WeightWriter.DEFAULT_MAX_FILE_BYTES)
+          .write(adapters ? WeightFiles.ADAPTERS : WeightFiles.MODEL, model, modelNames, out);
+    }
+    SafetensorsWriter state = new SafetensorsWriter();
+    vectors.forEach(v -> state.add(v.layout(), v.vector(), stateNames(v.name())));
+    if (!state.isEmpty()) {
+      out.tensors(STATE, state);
+    }
+    if (modelConfig != null) {
+      out.json(CONFIG, modelConfig);
+    }
+    out.files(files);
   }
 
-  /** The name of the file with the parameters, if there is only one. */
-  String modelFile() {
-    return adapters ? WeightFiles.ADAPTERS : WeightFiles.MODEL;
+  private CompositeWriter.Output compositeOutput(FolderWriter out) {
+    return new CompositeWriter.Output() {
+      @Override
+      public boolean adapters() {
+        return adapters;
+      }
+
+      @Override
+      public void vector(String file, Layout layout, FlatVector values) throws IOException {
+        requireFinite(new NamedVector(file, layout, values));
+        out.tensors(file, new SafetensorsWriter().add(layout, values, modelNames));
+      }
+
+      @Override
+      public void json(String file, Object value) throws IOException {
+        out.json(file, value);
+      }
+    };
   }
 
-  @Nullable ScriptWeights scriptWeights() {
-    return scriptWeights;
-  }
-
-  @Nullable Map<String, Object> modelConfig() {
-    return modelConfig;
-  }
-
-  List<NamedVector> vectors() {
-    return vectors;
-  }
-
-  Map<String, byte[]> files() {
-    return files;
-  }
-
-  Map<String, Object> attributes() {
-    return attributes;
+  /** The manifest of the files that it has written, with further attributes. */
+  byte[] manifest(FolderWriter written, Map<String, Object> further) {
+    Map<String, Object> all = new LinkedHashMap<>(attributes);
+    all.putAll(further);
+    int schema = composite == null ? Manifest.SCHEMA : Manifest.COMPOSITE;
+    return Manifest.encode(schema, run, version, written.entries(), all);
   }
 
   /**
@@ -179,9 +220,10 @@ public final class Checkpoint {
 
     /** A vector of the training state, for {@code state.safetensors}: momentum, buffer, moments. */
     public Builder vector(String name, Layout layout, FlatVector vector) {
-      if (vectors.stream().anyMatch(v -> v.name().equals(name))) {
-        throw new IllegalArgumentException("vector " + name + " was added twice");
-      }
+      Require.argument(
+          vectors.stream().noneMatch(v -> v.name().equals(name)),
+          "vector %s was added twice",
+          name);
       vectors.add(new NamedVector(name, layout, vector));
       return this;
     }
@@ -212,9 +254,8 @@ public final class Checkpoint {
 
     /** Throws an {@link IllegalStateException} if the checkpoint has no model. */
     public Checkpoint build() {
-      if (model == null && composite == null) {
-        throw new IllegalStateException("a checkpoint needs a model: call model(...) first");
-      }
+      Require.state(
+          model != null || composite != null, "a checkpoint needs a model: call model(...) first");
       return new Checkpoint(this);
     }
   }

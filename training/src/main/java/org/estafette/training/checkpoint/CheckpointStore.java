@@ -9,11 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,16 +19,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.function.IORunnable;
 import org.estafette.cache.Cache;
 import org.estafette.cache.CacheFiles;
 import org.estafette.cache.NoRoomException;
 import org.estafette.cache.UserCache;
-import org.estafette.format.safetensors.SafetensorsWriter;
-import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Require;
 import org.estafette.notice.Texts;
-import org.estafette.training.checkpoint.Checkpoint.NamedVector;
-import org.estafette.training.checkpoint.Manifest.FileEntry;
+import org.estafette.platform.Folders;
 import org.estafette.training.fault.CrashInjection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -90,10 +86,9 @@ public final class CheckpointStore {
 
   CheckpointStore(Path folder, int keep, @Nullable CrashPoints points, Supplier<Cache> cache)
       throws IOException {
-    checkKeep(keep);
+    keep(keep);
     Files.createDirectories(folder);
     this.folder = folder;
-    this.keep = keep;
     this.cache = cache;
     this.disk = new DurableFiles(points == null ? this::beforeChange : points);
   }
@@ -117,10 +112,6 @@ public final class CheckpointStore {
     return folder;
   }
 
-  private static void checkKeep(int keep) {
-    Require.argument(keep >= 1, "keep=%s (expected >= 1)", keep);
-  }
-
   /** Makes writes fail while {@code full} returns true, as on a full disk; for fault injection. */
   public void diskFull(BooleanSupplier full) {
     this.full = full;
@@ -128,7 +119,7 @@ public final class CheckpointStore {
 
   /** Changes how many intact checkpoints are kept, from the next write on. */
   public void keep(int newKeep) {
-    checkKeep(newKeep);
+    Require.argument(newKeep >= 1, "keep=%s (expected >= 1)", newKeep);
     keep = newKeep;
   }
 
@@ -202,16 +193,10 @@ public final class CheckpointStore {
 
   /** The folders of all checkpoints, intact or not, newest first. */
   public List<Path> list() throws IOException {
-    List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, "version-*")) {
-      for (Path entry : entries) {
-        if (version(entry) >= 0 && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
-          found.add(entry);
-        }
-      }
-    }
-    found.sort(Comparator.comparingLong(CheckpointStore::version).reversed());
-    return found;
+    return Folders.list(folder).stream()
+        .filter(entry -> version(entry) >= 0 && Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS))
+        .sorted(Comparator.comparingLong(CheckpointStore::version).reversed())
+        .toList();
   }
 
   /** Whether a folder is named after a version. */
@@ -270,7 +255,8 @@ public final class CheckpointStore {
   public synchronized Path write(Checkpoint checkpoint) throws IOException {
     deleteUnspared();
     Path target = publishWithRoom(checkpoint, false);
-    deleteOld(target, keep);
+    deleteLeftovers();
+    deleteSurplus(target, keep);
     return target;
   }
 
@@ -287,12 +273,13 @@ public final class CheckpointStore {
    */
   public synchronized StoredCheckpoint replaceAll(Checkpoint checkpoint) throws IOException {
     Path target = publishWithRoom(checkpoint, true);
-    deleteOld(target, 0);
+    deleteLeftovers();
+    deleteSurplus(target, 0);
     return new StoredCheckpoint(target, Verifier.readManifest(target));
   }
 
   private Path publishWithRoom(Checkpoint checkpoint, boolean replacing) throws IOException {
-    requireFinite(checkpoint);
+    checkpoint.requireFinite();
     long bytes = Math.max(checkpoint.leastBytes(), newestBytes());
     givingWay.makeRoom(bytes);
     while (true) {
@@ -370,20 +357,13 @@ public final class CheckpointStore {
       setAside(target, "corrupt-");
     }
     // Unique, so that two processes can write the same version without mixing their files.
-    Path temporary = folder.resolve(WRITING + folderName(checkpoint.version()) + uniqueSuffix());
+    String unique = "." + ProcessHandle.current().pid() + "-" + WRITTEN.incrementAndGet();
+    Path temporary = folder.resolve(WRITING + folderName(checkpoint.version()) + unique);
     try {
       disk.makeFolder(temporary);
-      List<FileEntry> files = writeFiles(temporary, checkpoint);
-      Map<String, Object> attributes = new LinkedHashMap<>(checkpoint.attributes());
-      attributes.putAll(described.get());
-      byte[] manifest =
-          Manifest.encode(
-              checkpoint.composite() == null ? Manifest.SCHEMA : Manifest.COMPOSITE,
-              checkpoint.run(),
-              checkpoint.version(),
-              files,
-              attributes);
-      disk.write(temporary.resolve(Manifest.NAME), manifest);
+      FolderWriter out = new FolderWriter(disk, temporary);
+      checkpoint.writeTo(out);
+      disk.write(temporary.resolve(Manifest.NAME), checkpoint.manifest(out, described.get()));
       disk.forceFolder(temporary);
       if (intact) {
         // Folders cannot be swapped atomically; under this name, the old one is still found.
@@ -407,77 +387,12 @@ public final class CheckpointStore {
     return target;
   }
 
-  private static String uniqueSuffix() {
-    return "." + ProcessHandle.current().pid() + "-" + WRITTEN.incrementAndGet();
-  }
-
   /** Frees the space of the incomplete checkpoint: otherwise a full disk would stay full. */
   private void deletePartial(Path temporary, Exception cause) {
     try {
       disk.deleteFolder(temporary);
     } catch (IOException e) {
       cause.addSuppressed(e);
-    }
-  }
-
-  private List<FileEntry> writeFiles(Path into, Checkpoint checkpoint) throws IOException {
-    FolderWriter out = new FolderWriter(disk, into);
-    NamedVector model = checkpoint.model();
-    ScriptWeights script = checkpoint.scriptWeights();
-    if (model == null) {
-      Objects.requireNonNull(checkpoint.composite()).writeTo(new CompositeOutput(checkpoint, out));
-    } else if (script != null) {
-      script.write(model, out);
-    } else {
-      new WeightWriter(
-              SafetensorsWriter.ofVector(model.vector()), WeightWriter.DEFAULT_MAX_FILE_BYTES)
-          .write(
-              checkpoint.modelFile(), model.layout(), model.vector(), checkpoint.modelNames(), out);
-    }
-    SafetensorsWriter state = new SafetensorsWriter();
-    for (NamedVector v : checkpoint.vectors()) {
-      state.add(v.layout(), v.vector(), Checkpoint.stateNames(v.name()));
-    }
-    if (!state.isEmpty()) {
-      out.tensors(Checkpoint.STATE, state);
-    }
-    Map<String, Object> config = checkpoint.modelConfig();
-    if (config != null) {
-      out.json(Checkpoint.CONFIG, config);
-    }
-    out.files(checkpoint.files());
-    return out.entries();
-  }
-
-  private static void requireFinite(Checkpoint checkpoint) throws CheckpointException {
-    NamedVector model = checkpoint.model();
-    if (model != null) { // A composite model is checked as it is written.
-      requireFinite(checkpoint, model);
-    }
-    for (NamedVector vector : checkpoint.vectors()) {
-      requireFinite(checkpoint, vector);
-    }
-  }
-
-  static void requireFinite(Checkpoint checkpoint, NamedVector v) throws CheckpointException {
-    if (v.vector().isFinite()) {
-      return;
-    }
-    for (TensorSpec spec : v.layout().tensors()) {
-      for (long i = spec.offset(); i < spec.offset() + spec.size(); i++) {
-        if (!Double.isFinite(v.vector().get(i))) {
-          throw new CheckpointException(
-              Texts.format(
-                  "version %d of run %s: %s, tensor %s: element %d is %s"
-                      + " (expected finite numbers; the checkpoint is not written)",
-                  checkpoint.version(),
-                  checkpoint.run(),
-                  v.name(),
-                  spec.name(),
-                  i - spec.offset(),
-                  v.vector().get(i)));
-        }
-      }
     }
   }
 
@@ -497,11 +412,6 @@ public final class CheckpointStore {
         return;
       }
     }
-  }
-
-  private void deleteOld(Path justWritten, int count) throws IOException {
-    deleteLeftovers();
-    deleteSurplus(justWritten, count);
   }
 
   private void deleteLeftovers() throws IOException {
@@ -579,14 +489,10 @@ public final class CheckpointStore {
     disk.deleteFolder(trash);
   }
 
-  private interface Deletion {
-    void run() throws IOException;
-  }
-
   /**
    * On Windows and NFS, a reader of an old checkpoint must not make the new one count as failed.
    */
-  private static void tryToDelete(Path location, Deletion deletion) throws IOException {
+  private static void tryToDelete(Path location, IORunnable deletion) throws IOException {
     try {
       deletion.run();
     } catch (FileSystemException e) {

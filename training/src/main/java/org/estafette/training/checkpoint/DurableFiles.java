@@ -9,6 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
+import org.apache.commons.io.function.IOConsumer;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.platform.Platform;
 
@@ -18,24 +19,18 @@ record DurableFiles(CrashPoints points) {
   /** Size and checksum of a written file. */
   record Written(long bytes, int crc32c) {}
 
-  /** Writes a file's contents to a sink. */
-  @FunctionalInterface
-  interface Content {
-    void writeTo(SafetensorsWriter.Sink sink) throws IOException;
-  }
-
   void makeFolder(Path folder) throws IOException {
     points.before(CrashPoints.Step.MAKE_FOLDER, folder);
     Files.createDirectory(folder);
   }
 
   /** Writes a new file and forces it to disk. */
-  Written write(Path file, Content content) throws IOException {
+  Written write(Path file, IOConsumer<SafetensorsWriter.Sink> content) throws IOException {
     points.before(CrashPoints.Step.OPEN, file);
     CRC32C crc = new CRC32C();
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      content.writeTo(bytes -> {
+      content.accept(bytes -> {
         points.before(CrashPoints.Step.WRITE, file);
         crc.update(bytes.duplicate());
         while (bytes.hasRemaining()) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.commons.io.function.IOConsumer;
 import org.estafette.format.IndentedJson;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.format.safetensors.StoredTensor;
@@ -56,7 +57,7 @@ public final class FolderWriter {
 
   public void tensors(String name, SafetensorsWriter writer) throws IOException {
     List<TensorEntry> tensors = new ArrayList<>();
-    DurableFiles.Content content =
+    IOConsumer<SafetensorsWriter.Sink> content =
         sink -> writer.writeTo(sink).forEach((t, crc) -> tensors.add(entry(t, crc)));
     add(name, disk.write(folder.resolve(name), content), tensors);
   }

@@ -20,7 +20,6 @@ import org.estafette.notice.Texts;
  * ends with its own checksum, computed with zeros in place of the checksum.
  *
  * @param schema version of the format
- * @param run the run's id
  * @param version number of updates that the global model has had
  * @param files every other file
  * @param attributes added by the caller

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.SafetensorsWriter;
-import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 
@@ -57,7 +56,7 @@ public record ModelExport(
     disk.makeFolder(temporary);
     try {
       FolderWriter out = new FolderWriter(disk, temporary);
-      weights.write(WeightFiles.MODEL, layout, parameters, copied, names, out);
+      weights.write(this, out);
       if (!config.isEmpty()) {
         out.json(Checkpoint.CONFIG, config);
       }

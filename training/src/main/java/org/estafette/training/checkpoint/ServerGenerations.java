@@ -1,15 +1,15 @@
 package org.estafette.training.checkpoint;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.notice.Texts;
+import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
 import org.estafette.training.wire.Protocol;
 
@@ -65,12 +66,7 @@ public final class ServerGenerations {
 
     private void publish(String name, String text) throws IOException {
       Path part = folder.resolve("." + name);
-      Files.writeString(
-          part,
-          text,
-          StandardOpenOption.CREATE,
-          StandardOpenOption.TRUNCATE_EXISTING,
-          StandardOpenOption.SYNC);
+      Files.writeString(part, text, CREATE, TRUNCATE_EXISTING, SYNC);
       Platform.current().files().replace(part, folder.resolve(name));
     }
 
@@ -104,7 +100,6 @@ public final class ServerGenerations {
   /**
    * Claims the next generation. The claim is on disk when this method returns.
    *
-   * @param checkpoints folder of the checkpoints
    * @param atLeast lowest acceptable generation: one above that of the newest checkpoint
    * @param holder address and process of the claiming server, for messages
    * @param run number of the run, which other processes with access to the folder need to take part
@@ -135,33 +130,20 @@ public final class ServerGenerations {
   }
 
   private static String text(String holder, long run) {
-    return String.join(
-        "\n",
-        holder,
-        RUN + run,
-        PROCESS + ProcessHandle.current().pid(),
-        PROTOCOL + Protocol.VERSION,
-        "");
+    long process = ProcessHandle.current().pid();
+    return String.join("\n", holder, RUN + run, PROCESS + process, PROTOCOL + Protocol.VERSION, "");
   }
 
   /** False if another was faster. */
   private static boolean create(Path checkpoints, long generation, String content)
       throws IOException {
     Path folder = checkpoints.resolve(FOLDER);
-    try (FileChannel channel =
-        FileChannel.open(
-            folder.resolve(name(generation)),
-            StandardOpenOption.CREATE_NEW,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer text = ByteBuffer.wrap(content.getBytes(StandardCharsets.UTF_8));
-      while (text.hasRemaining()) {
-        channel.write(text);
-      }
-      channel.force(true);
+    DurableFiles disk = new DurableFiles(CrashPoints.NONE);
+    try {
+      disk.write(folder.resolve(name(generation)), content.getBytes(StandardCharsets.UTF_8));
     } catch (FileAlreadyExistsException e) {
       return false;
     }
-    DurableFiles disk = new DurableFiles(CrashPoints.NONE);
     disk.forceFolder(folder);
     disk.forceFolder(checkpoints);
     return true;
@@ -190,12 +172,10 @@ public final class ServerGenerations {
 
   private static SortedSet<Long> claimed(Path folder) throws IOException {
     SortedSet<Long> all = new TreeSet<>();
-    try (DirectoryStream<Path> claims = Files.newDirectoryStream(folder, "epoch-*")) {
-      for (Path claim : claims) {
-        Matcher m = CLAIM.matcher(claim.getFileName().toString());
-        if (m.matches()) {
-          all.add(Long.parseLong(m.group(1)));
-        }
+    for (Path claim : Folders.list(folder)) {
+      Matcher m = CLAIM.matcher(claim.getFileName().toString());
+      if (m.matches()) {
+        all.add(Long.parseLong(m.group(1)));
       }
     }
     return all;

@@ -32,7 +32,6 @@ public record Verification(
   /**
    * One problem.
    *
-   * @param file name of the file
    * @param tensor name of the tensor; null if the problem concerns the whole file
    * @param offset of the problem from the start of the file; −1 if it concerns the whole file
    * @param text what was seen and what was expected

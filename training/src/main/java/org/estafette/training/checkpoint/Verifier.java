@@ -112,11 +112,8 @@ final class Verifier {
       return;
     }
     if (size != entry.bytes()) {
-      problem(
-          entry.name(),
-          firstTruncatedTensor(entry, size),
-          Math.min(size, entry.bytes()),
-          "the file has " + size + " bytes (expected " + entry.bytes() + ")");
+      String text = "the file has " + size + " bytes (expected " + entry.bytes() + ")";
+      problem(entry.name(), firstTruncatedTensor(entry, size), Math.min(size, entry.bytes()), text);
       return;
     }
     int before = problems.size();
@@ -143,15 +140,10 @@ final class Verifier {
   private void safetensors(Path path, FileEntry entry) throws IOException {
     try (SafetensorsFile file = SafetensorsFile.open(path)) {
       if (file.tensors().size() != entry.tensors().size()) {
-        problem(
-            entry.name(),
-            null,
-            SafetensorsHeader.LENGTH_BYTES,
-            file.tensors().size() + " tensors (expected " + entry.tensors().size() + ")");
+        String text = file.tensors().size() + " tensors (expected " + entry.tensors().size() + ")";
+        problem(entry.name(), null, SafetensorsHeader.LENGTH_BYTES, text);
       }
-      for (TensorEntry expected : entry.tensors()) {
-        tensor(file, entry.name(), expected);
-      }
+      entry.tensors().forEach(expected -> tensor(file, entry.name(), expected));
     } catch (ModelFileException e) {
       problem(entry.name(), null, SafetensorsHeader.LENGTH_BYTES, String.valueOf(e.getMessage()));
     }
@@ -177,20 +169,15 @@ final class Verifier {
     }
     String crc = Manifest.hex(file.checksum(seen));
     if (!crc.equals(expected.crc32c())) {
-      problem(
-          name,
-          seen.name(),
-          seen.offset(),
-          "crc32c=" + crc + " of " + seen.bytes() + " bytes (expected " + expected.crc32c() + ")");
+      String text =
+          "crc32c=" + crc + " of " + seen.bytes() + " bytes (expected " + expected.crc32c() + ")";
+      problem(name, seen.name(), seen.offset(), text);
       return;
     }
     long bad = file.firstNonFinite(seen);
     if (bad >= 0) {
-      problem(
-          name,
-          seen.name(),
-          seen.offset() + bad * seen.dtype().bytes(),
-          "element " + bad + " is NaN or infinite (expected finite numbers)");
+      String text = "element " + bad + " is NaN or infinite (expected finite numbers)";
+      problem(name, seen.name(), seen.offset() + bad * seen.dtype().bytes(), text);
     }
   }
 

@@ -5,23 +5,21 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.format.safetensors.WeightFiles;
-import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Texts;
+import org.estafette.training.checkpoint.Checkpoint.NamedVector;
 
 /**
  * Writes a model's weights as Hugging Face does: {@code model.safetensors}, or several files and an
  * index if that would be large.
  *
- * @param dtype type of the numbers
  * @param maxFileBytes size limit of a file; only a single larger tensor may exceed it
  */
 record WeightWriter(Dtype dtype, long maxFileBytes) {
@@ -29,36 +27,26 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
   static final long DEFAULT_MAX_FILE_BYTES = 5_000_000_000L;
 
   /** Writes all tensors, into the file {@code singleName} if one file is enough. */
-  void write(
-      String singleName,
-      Layout layout,
-      FlatVector vector,
-      UnaryOperator<String> names,
-      FolderWriter out)
-      throws IOException {
-    write(
-        singleName, layout, (to, t) -> to.add(t, vector, names.apply(t.name()), dtype), names, out);
-  }
-
-  /** The same for tensors that are read one at a time. The {@code copied} ones stay as stored. */
-  void write(
-      String singleName,
-      Layout layout,
-      SafetensorsWriter.Values values,
-      Map<String, StoredMatrix> copied,
-      UnaryOperator<String> names,
-      FolderWriter out)
+  void write(String singleName, NamedVector model, UnaryOperator<String> names, FolderWriter out)
       throws IOException {
     BiConsumer<SafetensorsWriter, TensorSpec> add =
+        (to, t) -> to.add(t, model.vector(), names.apply(t.name()), dtype);
+    write(singleName, model.layout(), add, names, out);
+  }
+
+  /** The same for an export, whose tensors are read one at a time. */
+  void write(ModelExport model, FolderWriter out) throws IOException {
+    UnaryOperator<String> names = model.names();
+    BiConsumer<SafetensorsWriter, TensorSpec> add =
         (to, t) -> {
-          StoredMatrix stored = copied.get(t.name());
+          StoredMatrix stored = model.copied().get(t.name());
           if (stored == null) {
-            to.add(t, values, names.apply(t.name()), dtype);
+            to.add(t, model.parameters(), names.apply(t.name()), dtype);
           } else {
             to.copy(t, stored, names.apply(t.name()));
           }
         };
-    write(singleName, layout, add, names, out);
+    write(WeightFiles.MODEL, model.layout(), add, names, out);
   }
 
   private void write(
@@ -88,9 +76,7 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
       List<TensorSpec> tensors, BiConsumer<SafetensorsWriter, TensorSpec> add) {
     // transformers requires this entry.
     SafetensorsWriter writer = new SafetensorsWriter().metadata("format", "pt");
-    for (TensorSpec tensor : tensors) {
-      add.accept(writer, tensor);
-    }
+    tensors.forEach(tensor -> add.accept(writer, tensor));
     return writer;
   }
 
