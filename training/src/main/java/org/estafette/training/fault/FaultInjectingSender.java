@@ -5,7 +5,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.estafette.algorithm.PeerId;
@@ -26,50 +25,12 @@ public final class FaultInjectingSender implements FrameSender {
   private final FrameFaultListener listener;
   private final LongFunction<PeerId> peers;
   private final ScheduledThreadPoolExecutor scheduler;
-  private final Set<DelayedFrame> delayed = ConcurrentHashMap.newKeySet();
+
+  /** What releases each delayed frame. Whoever removes it sends or releases that frame. */
+  private final Set<Runnable> delayed = ConcurrentHashMap.newKeySet();
+
   private final AtomicLong damaged = new AtomicLong();
   private volatile boolean closed;
-
-  /** A delayed frame; it is sent or released exactly once. */
-  private final class DelayedFrame implements Runnable {
-    private final Endpoint to;
-    private final FrameHeader frame;
-    private final byte[] meta;
-    private final Lease payload;
-    private final long bytes;
-    private final SendCallback done;
-    private final AtomicBoolean handled = new AtomicBoolean();
-
-    DelayedFrame(
-        Endpoint to, FrameHeader frame, byte[] meta, Lease payload, long bytes, SendCallback done) {
-      this.to = to;
-      this.frame = frame;
-      this.meta = meta;
-      this.payload = payload;
-      this.bytes = bytes;
-      this.done = done;
-    }
-
-    @Override
-    public void run() {
-      if (handled.compareAndSet(false, true)) {
-        delayed.remove(this);
-        try {
-          channel.send(to, frame, meta, payload, bytes, done);
-        } catch (IllegalArgumentException e) {
-          payload.close();
-          done.done(SendOutcome.NOT_CONNECTED, String.valueOf(e.getMessage()));
-        }
-      }
-    }
-
-    void release() {
-      if (handled.compareAndSet(false, true)) {
-        payload.close();
-        done.done(SendOutcome.CHANNEL_CLOSED, "still delayed by a fault when the node shut down");
-      }
-    }
-  }
 
   /** Wraps the channel. {@code peers} maps a frame's addresses to their names in fault plans. */
   public FaultInjectingSender(
@@ -99,7 +60,7 @@ public final class FaultInjectingSender implements FrameSender {
       if (impairment.lost().equals(ActiveFaults.CHECKSUM)) {
         // Flips a different bit each time, in the header or the payload.
         long bit = damaged.getAndIncrement() * 0x9E3779B97F4A7C15L >>> 1;
-        channel.sendDamaged(to, frame, meta, payload, bytes, bit, done);
+        channel.damaging(bit).send(to, frame, meta, payload, bytes, done);
       } else {
         // Reported as sent, because a real sender does not notice the loss either.
         payload.close();
@@ -116,26 +77,48 @@ public final class FaultInjectingSender implements FrameSender {
               listener.lost(frame, outcome.sentence());
             }
           };
-      delay(
-          new DelayedFrame(to, frame, meta, same, bytes, duplicateDone),
-          impairment.delay() + impairment.duplicateDelay());
+      after(impairment.delay() + impairment.duplicateDelay())
+          .send(to, frame, meta, same, bytes, duplicateDone);
     }
-    if (impairment.delay() > 0) {
-      delay(new DelayedFrame(to, frame, meta, payload, bytes, done), impairment.delay());
-    } else {
-      channel.send(to, frame, meta, payload, bytes, done);
-    }
+    FrameSender way = impairment.delay() > 0 ? after(impairment.delay()) : channel;
+    way.send(to, frame, meta, payload, bytes, done);
   }
 
-  private void delay(DelayedFrame frame, double seconds) {
-    delayed.add(frame);
-    try {
-      scheduler.schedule(frame, (long) (seconds * 1e9), TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      frame.release(); // The node is shutting down.
-    }
-    if (closed) {
-      frame.release();
+  /** A sender that delays its frames. Each is sent or released exactly once. */
+  private FrameSender after(double seconds) {
+    return (to, frame, meta, payload, bytes, done) -> {
+      Runnable release =
+          () -> {
+            payload.close();
+            done.done(
+                SendOutcome.CHANNEL_CLOSED, "still delayed by a fault when the node shut down");
+          };
+      Runnable send =
+          () -> {
+            try {
+              if (delayed.remove(release)) {
+                channel.send(to, frame, meta, payload, bytes, done);
+              }
+            } catch (IllegalArgumentException e) {
+              payload.close();
+              done.done(SendOutcome.NOT_CONNECTED, String.valueOf(e.getMessage()));
+            }
+          };
+      delayed.add(release);
+      try {
+        scheduler.schedule(send, (long) (seconds * 1e9), TimeUnit.NANOSECONDS);
+      } catch (RejectedExecutionException e) {
+        drop(release); // The node is shutting down.
+      }
+      if (closed) {
+        drop(release);
+      }
+    };
+  }
+
+  private void drop(Runnable release) {
+    if (delayed.remove(release)) {
+      release.run();
     }
   }
 
@@ -143,7 +126,6 @@ public final class FaultInjectingSender implements FrameSender {
   public void close() {
     closed = true;
     scheduler.shutdownNow();
-    delayed.forEach(DelayedFrame::release);
-    delayed.clear();
+    delayed.forEach(this::drop);
   }
 }

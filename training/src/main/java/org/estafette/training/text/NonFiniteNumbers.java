@@ -3,10 +3,10 @@ package org.estafette.training.text;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.std.StdSerializer;
 import java.io.IOException;
 
 /**
@@ -24,12 +24,7 @@ final class NonFiniteNumbers {
     return module;
   }
 
-  private static final class Writer extends StdSerializer<Double> {
-    private static final long serialVersionUID = 1;
-
-    Writer() {
-      super(Double.class);
-    }
+  private static final class Writer extends JsonSerializer<Double> {
 
     @Override
     public void serialize(Double value, JsonGenerator out, SerializerProvider provider)

@@ -18,8 +18,12 @@ sealed interface Carrier extends FrameCarrier permits MemberCarrier, GuestCarrie
   ChannelStats stats();
 
   /** Vectors that hold frames of guests, or for them. */
-  int leased();
+  default int leased() {
+    return 0;
+  }
 
   /** The most of those that were leased at once. */
-  int mostLeased();
+  default int mostLeased() {
+    return 0;
+  }
 }

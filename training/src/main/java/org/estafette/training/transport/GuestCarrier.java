@@ -11,6 +11,7 @@ import org.estafette.channel.SendCallback;
 import org.estafette.channel.SendOutcome;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.training.fault.FrameSender;
 
 /** Carries the frames of a guest: all go to the gateway, except those between its own workers. */
 final class GuestCarrier implements Carrier {
@@ -59,15 +60,9 @@ final class GuestCarrier implements Carrier {
   }
 
   @Override
-  public void sendDamaged(
-      Endpoint to,
-      FrameHeader header,
-      byte[] meta,
-      Lease payload,
-      long bytes,
-      long bit,
-      SendCallback done) {
-    gateway.send(counters.frame(header, meta, payload, bytes, bit, done));
+  public FrameSender damaging(long bit) {
+    return (_, header, meta, payload, bytes, done) ->
+        gateway.send(counters.frame(header, meta, payload, bytes, bit, done));
   }
 
   @Override
@@ -81,15 +76,5 @@ final class GuestCarrier implements Carrier {
   @Override
   public ChannelStats stats() {
     return counters.alone();
-  }
-
-  @Override
-  public int leased() {
-    return 0;
-  }
-
-  @Override
-  public int mostLeased() {
-    return 0;
   }
 }

@@ -23,6 +23,7 @@ import org.estafette.memory.SizedPools;
 import org.estafette.memory.VectorPool;
 import org.estafette.memory.WatchedLease;
 import org.estafette.training.exchange.PortPlan;
+import org.estafette.training.fault.FrameSender;
 import org.estafette.training.fault.NodeFaults;
 import org.jspecify.annotations.Nullable;
 
@@ -96,8 +97,7 @@ final class MemberCarrier implements Carrier, GuestRoutes {
 
   @Override
   public Endpoint endpoint() {
-    Endpoint own = channel.endpoint();
-    return own.advertised(advertised);
+    return channel.endpoint().advertised(advertised);
   }
 
   @Override
@@ -118,21 +118,16 @@ final class MemberCarrier implements Carrier, GuestRoutes {
   }
 
   @Override
-  public void sendDamaged(
-      Endpoint to,
-      FrameHeader header,
-      byte[] meta,
-      Lease payload,
-      long bytes,
-      long bit,
-      SendCallback done) {
-    if (isGuestHere(to)) {
-      toGuest(to, counters.frame(header, meta, payload, bytes, bit, done));
-    } else if (isCutOff(to, header)) {
-      send(to, header, meta, payload, bytes, done);
-    } else {
-      channel.sendDamaged(to.withGuest(0), header, meta, payload, bytes, bit, done);
-    }
+  public FrameSender damaging(long bit) {
+    return (to, header, meta, payload, bytes, done) -> {
+      if (isGuestHere(to)) {
+        toGuest(to, counters.frame(header, meta, payload, bytes, bit, done));
+      } else if (isCutOff(to, header)) {
+        send(to, header, meta, payload, bytes, done);
+      } else {
+        channel.sendDamaged(to.withGuest(0), header, meta, payload, bytes, bit, done);
+      }
+    };
   }
 
   private boolean isCutOff(Endpoint to, FrameHeader header) {

@@ -242,14 +242,9 @@ public final class TensorPort implements AutoCloseable {
     return (MemberCarrier) carrier;
   }
 
-  /** The longest payload of an update's frame. */
-  public long maxPayloadBytes() {
-    return payloads.plainBytes();
-  }
-
   /** The longest payload of a frame with that header, which may be for a host. */
   public long maxPayloadBytes(FrameHeader header) {
-    return PacketFrames.is(header) ? PacketFrames.MAX_BYTES : maxPayloadBytes();
+    return PacketFrames.is(header) ? PacketFrames.MAX_BYTES : payloads.plainBytes();
   }
 
   /** The faults that are applied at this node; null if the run allows none. */
@@ -673,7 +668,7 @@ public final class TensorPort implements AutoCloseable {
       }
       ended(header);
       if (payload == null) {
-        drop(header, "it has no tensor");
+        drop(header.sender(), "it has no tensor");
         return;
       }
       Consumer<Update> sink = sinks.get(header.destination());
@@ -725,7 +720,7 @@ public final class TensorPort implements AutoCloseable {
         sink.accept(update);
       } catch (UnreadableUpdateException | IllegalStateException e) {
         owned.close();
-        drop(header, String.valueOf(e.getMessage()));
+        drop(header.sender(), String.valueOf(e.getMessage()));
       }
     }
 
@@ -749,12 +744,8 @@ public final class TensorPort implements AutoCloseable {
       }
       try (payload) {
         Lease whole = outgoing.lease();
-        MemorySegment.copy(
-            ((Float32Vector) payload.vector()).segment(),
-            0,
-            ((Float32Vector) whole.vector()).segment(),
-            0,
-            bytes);
+        MemorySegment from = ((Float32Vector) payload.vector()).segment();
+        MemorySegment.copy(from, 0, ((Float32Vector) whole.vector()).segment(), 0, bytes);
         return whole;
       }
     }
@@ -779,10 +770,6 @@ public final class TensorPort implements AutoCloseable {
                 + " (expected pushes and worker models at the server, global models and neighbours'"
                 + " messages at a worker)");
       }
-    }
-
-    private void drop(FrameHeader header, String why) {
-      drop(header.sender(), why);
     }
 
     private void drop(long sender, String why) {

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tensor of an update as it travels: {@link #pack} for the sender, {@link #unpack} for the
- * receiver. Pushes and answers may be encoded with any codec of this node; everything else is
+ * The tensor of an update as it travels: {@link #packCovered} for the sender, {@link #unpack} for
+ * the receiver. Pushes and answers may be encoded with any codec of this node; everything else is
  * float32.
  *
  * <p>The sender's participant has encoded the tensor already, since its codec has state and must
@@ -71,7 +71,7 @@ public final class Payloads {
     return decoder.readable();
   }
 
-  /** The number of bytes to send for an update's tensor; ask before {@link #pack}. */
+  /** The number of bytes to send for an update's tensor; ask before {@link #packCovered}. */
   public static long packedBytes(Update update) {
     byte[] instead = InPlaceOfTensor.write(update);
     if (instead != null) {
@@ -98,8 +98,9 @@ public final class Payloads {
   }
 
   /**
-   * Like {@link #pack}, but of an unencoded push only the parameters that it covers, and of an
-   * update in a direct exchange only what takes the place of its tensor.
+   * Takes over the lease of an update's tensor, and returns one that begins with the bytes to send,
+   * which the caller owns. These are the encoded ones, or else the tensor itself: of a push only
+   * the parameters that it covers, and in a direct exchange only what takes its place.
    */
   public Lease packCovered(Update update) {
     byte[] instead = InPlaceOfTensor.write(update);
@@ -110,9 +111,15 @@ public final class Payloads {
       return bytes;
     }
     Lease tensor = UpdateCodec.payload(update);
+    EncodedVector.Payload encoded = EncodedVector.payload(tensor);
+    if (encoded != null) {
+      Lease bytes = encoded.memory().retain();
+      tensor.close();
+      return bytes;
+    }
     Coverage coverage = coverage(update);
-    if (coverage.isAll() || EncodedVector.payload(tensor) != null) {
-      return pack(update);
+    if (coverage.isAll()) {
+      return tensor;
     }
     // Not in place: the worker may have to send the push again.
     Lease packed =
@@ -124,21 +131,6 @@ public final class Payloads {
     coverage.gather(tensor.vector(), packed.vector());
     tensor.close();
     return packed;
-  }
-
-  /**
-   * Takes over the lease of an update's tensor, and returns one that begins with the bytes to send:
-   * the encoded ones, or else the tensor itself. The caller owns it.
-   */
-  public static Lease pack(Update update) {
-    Lease tensor = UpdateCodec.payload(update);
-    EncodedVector.Payload encoded = EncodedVector.payload(tensor);
-    if (encoded == null) {
-      return tensor;
-    }
-    Lease bytes = encoded.memory().retain();
-    tensor.close();
-    return bytes;
   }
 
   /**
@@ -224,7 +216,13 @@ public final class Payloads {
               "payload=%d bytes in a %s (expected %d)",
               bytes, update.getClass().getSimpleName(), plainBytes()));
     }
-    CodecProvider codec = named(encoding);
+    CodecProvider codec = decoder.codec(encoding);
+    if (codec == null) {
+      throw new UnreadableUpdateException(
+          Texts.format(
+              "payload encoded with codec %s (expected one of %s)",
+              encoding, String.join(", ", readable())));
+    }
     Float32Vector into = (Float32Vector) UpdateCodec.payload(update).vector();
     try {
       decoder.decode(codec, into, bytes);
@@ -249,16 +247,5 @@ public final class Payloads {
     }
     coverage.scatter(push, push);
     coverage.rest(length()).clear(push);
-  }
-
-  private CodecProvider named(Encoding encoding) throws UnreadableUpdateException {
-    CodecProvider codec = decoder.codec(encoding);
-    if (codec != null) {
-      return codec;
-    }
-    throw new UnreadableUpdateException(
-        Texts.format(
-            "payload encoded with codec %s (expected one of %s)",
-            encoding, String.join(", ", readable())));
   }
 }
