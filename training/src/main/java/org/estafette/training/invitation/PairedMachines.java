@@ -203,17 +203,9 @@ public final class PairedMachines {
       throw new IOException(
           MAX_MACHINES + " machines are paired, which is the most; remove some at the coordinator");
     }
+    String name = freeName(wanted, paired);
     Issued machine =
-        new Issued(
-            hash,
-            freeName(wanted, paired),
-            invitations.now(),
-            null,
-            false,
-            false,
-            line,
-            earlier,
-            false);
+        new Issued(hash, name, invitations.now(), null, false, false, line, earlier, false);
     if (!invitations.add(machine)) {
       throw new IOException("this machine's secret cannot be used; pair it with a new invitation");
     }

@@ -15,7 +15,6 @@ import org.estafette.training.record.PlainText;
 /**
  * A certificate's data for display.
  *
- * @param file that contains it
  * @param names subject alternative names: host names and IP addresses
  * @param from beginning of its validity
  * @param until end of its validity
@@ -31,16 +30,20 @@ public record CertificateInfo(
     String fingerprint) {
 
   static CertificateInfo of(String file, X509Certificate c) {
+    return new CertificateInfo(
+        file,
+        printable(c.getSubjectX500Principal()),
+        printable(c.getIssuerX500Principal()),
+        names(c).stream().map(CertificateInfo::printable).toList(),
+        c.getNotBefore().toInstant(),
+        c.getNotAfter().toInstant(),
+        HexFormat.ofDelimiter(":").withUpperCase().formatHex(digest(c)));
+  }
+
+  /** The SHA-256 of a certificate. */
+  static byte[] digest(X509Certificate c) {
     try {
-      byte[] digest = Sha256.of(c.getEncoded());
-      return new CertificateInfo(
-          file,
-          printable(c.getSubjectX500Principal()),
-          printable(c.getIssuerX500Principal()),
-          names(c).stream().map(CertificateInfo::printable).toList(),
-          c.getNotBefore().toInstant(),
-          c.getNotAfter().toInstant(),
-          HexFormat.ofDelimiter(":").withUpperCase().formatHex(digest));
+      return Sha256.of(c.getEncoded());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a parsed certificate cannot be encoded", e);
     }

@@ -114,15 +114,7 @@ public final class KeyFolder {
 
   /** Whether one of the folder's authorities has signed this certificate. */
   boolean trusts(X509Certificate certificate) {
-    for (X509Certificate authority : contents.authorities()) {
-      try {
-        certificate.verify(authority.getPublicKey());
-        return true;
-      } catch (GeneralSecurityException e) {
-        // Another authority may have signed it.
-      }
-    }
-    return false;
+    return contents.authorities().stream().anyMatch(a -> KeyInspector.signed(a, certificate));
   }
 
   X509Certificate own() {

@@ -3,7 +3,6 @@ package org.estafette.training.security;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -18,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
@@ -62,10 +62,9 @@ public final class KeyFolderGenerator {
     Instant now = Instant.now();
     CertificateAuthority authority = CertificateAuthority.create(days, now);
     Map<String, String> files = new LinkedHashMap<>(management);
-    files.put(
-        KeyFiles.CHANNEL_KEY,
-        Base64.getEncoder().encodeToString(random(KeyFiles.CHANNEL_KEY_BYTES)) + "\n");
-    node(files, List.of(authority.certificate()), () -> authority.issue(hosts, days, now));
+    byte[] channelKey = random(KeyFiles.CHANNEL_KEY_BYTES);
+    List<X509Certificate> trusted = List.of(authority.certificate());
+    files.putAll(node(channelKey, trusted, () -> authority.issue(hosts, days, now)));
     // Written last: after an interrupted replacement, the folder must not issue certificates for an
     // authority that its other files do not know.
     files.put(KeyFiles.CA_KEY, Pem.write(authority.key()));
@@ -164,20 +163,14 @@ public final class KeyFolderGenerator {
   /** The channel key and the certificates of one more node. */
   private static Map<String, String> another(
       Path from, Function<CertificateAuthority, CertificateAuthority.Issued> issue) {
-    Map<String, String> files = new LinkedHashMap<>();
     try {
       List<X509Certificate> authorities = Pem.certificates(from.resolve(KeyFiles.CA_CERTIFICATE));
       CertificateAuthority authority = authority(from, authorities);
-      files.put(
-          KeyFiles.CHANNEL_KEY,
-          Base64.getEncoder()
-                  .encodeToString(KeyContents.channelKey(from.resolve(KeyFiles.CHANNEL_KEY)))
-              + "\n");
-      node(files, authorities, () -> issue.apply(authority));
+      byte[] channelKey = KeyContents.channelKey(from.resolve(KeyFiles.CHANNEL_KEY));
+      return node(channelKey, authorities, () -> issue.apply(authority));
     } catch (BadKeyFileException e) {
       throw new ConfigException(e.text());
     }
-    return files;
   }
 
   private static CertificateAuthority authority(Path from, List<X509Certificate> authorities)
@@ -195,23 +188,22 @@ public final class KeyFolderGenerator {
             file, from.resolve(KeyFiles.CA_CERTIFICATE)));
   }
 
-  private static void node(
-      Map<String, String> files,
+  private static Map<String, String> node(
+      byte[] channelKey,
       List<X509Certificate> authorities,
       Supplier<CertificateAuthority.Issued> issue) {
     try {
       CertificateAuthority.Issued issued = issue.get();
-      StringBuilder all = new StringBuilder();
-      for (X509Certificate c : authorities) {
-        all.append(Pem.write(c));
-      }
-      files.put(KeyFiles.CA_CERTIFICATE, all.toString());
+      Map<String, String> files = new LinkedHashMap<>();
+      files.put(KeyFiles.CHANNEL_KEY, Base64.getEncoder().encodeToString(channelKey) + "\n");
+      files.put(
+          KeyFiles.CA_CERTIFICATE,
+          authorities.stream().map(Pem::write).collect(Collectors.joining()));
       files.put(KeyFiles.CERTIFICATE, Pem.write(issued.certificate()));
       files.put(KeyFiles.KEY, Pem.write(issued.key()));
+      return files;
     } catch (IllegalArgumentException e) {
       throw new ConfigException(String.valueOf(e.getMessage()));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a new certificate cannot be encoded", e);
     }
   }
 

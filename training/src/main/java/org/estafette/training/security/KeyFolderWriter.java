@@ -16,7 +16,6 @@ import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
 import org.estafette.platform.PlatformFiles;
 import org.estafette.training.config.setting.ConfigException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes key folders. Other users can never read a file, not even briefly. A new folder appears
@@ -41,7 +40,7 @@ final class KeyFolderWriter {
       throw new ConfigException(folder + " cannot hold keys (expected a dedicated folder)");
     }
     if (!force && !isFree(target)) {
-      throw alreadyExists(folder, forceEffect, null);
+      throw alreadyExists(folder, forceEffect);
     }
     Files.createDirectories(parent);
     Path staging = OWNER_ONLY.createTempFolder(parent, ".keys-");
@@ -57,7 +56,9 @@ final class KeyFolderWriter {
           if (isFree(target)) {
             throw e;
           }
-          throw alreadyExists(folder, forceEffect, e);
+          ConfigException taken = alreadyExists(folder, forceEffect);
+          taken.addSuppressed(e);
+          throw taken;
         }
       } else {
         replace(staging, target, files.keySet());
@@ -68,15 +69,9 @@ final class KeyFolderWriter {
     }
   }
 
-  private static ConfigException alreadyExists(
-      Path folder, String forceEffect, @Nullable Throwable e) {
-    ConfigException alreadyExists =
-        new ConfigException(
-            folder + " already exists (expected a new folder; --force " + forceEffect + ")");
-    if (e != null) {
-      alreadyExists.addSuppressed(e);
-    }
-    return alreadyExists;
+  private static ConfigException alreadyExists(Path folder, String forceEffect) {
+    return new ConfigException(
+        folder + " already exists (expected a new folder; --force " + forceEffect + ")");
   }
 
   static boolean isFree(Path target) throws IOException {

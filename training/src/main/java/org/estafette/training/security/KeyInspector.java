@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.estafette.channel.FrameKey;
 import org.estafette.notice.Texts;
 
@@ -59,7 +60,9 @@ final class KeyInspector {
       checkValidity(KeyFiles.CERTIFICATE, chain.getFirst());
       checkConsistency(authorities, chain, key);
     }
-    checkPermissions();
+    KeyFiles.SECRET.stream()
+        .flatMap(name -> Stream.ofNullable(SecretFilePermissions.warning(folder.resolve(name))))
+        .forEach(warnings::add);
     return new KeyInspection(folder, certificates, fingerprint, authority, problems, warnings);
   }
 
@@ -89,14 +92,8 @@ final class KeyInspector {
     } else if (now.isAfter(c.until())) {
       problems.add(what + " expired on " + c.until() + " (now " + now + ")" + remedy);
     } else if (now.plus(SOON).isAfter(c.until())) {
-      warnings.add(
-          what
-              + " expires on "
-              + c.until()
-              + ", in "
-              + Duration.between(now, c.until()).toDays()
-              + " days"
-              + remedy);
+      long days = Duration.between(now, c.until()).toDays();
+      warnings.add(what + " expires on " + c.until() + ", in " + days + " days" + remedy);
     }
   }
 
@@ -112,7 +109,8 @@ final class KeyInspector {
       }
     }
     X509Certificate last = chain.getLast();
-    if (!authorities.isEmpty() && authorities.stream().noneMatch(a -> signed(a, last))) {
+    if (!authorities.isEmpty()
+        && authorities.stream().noneMatch(a -> last.equals(a) || signed(a, last))) {
       problems.add(
           folder.resolve(KeyFiles.CERTIFICATE)
               + " was issued by "
@@ -123,10 +121,7 @@ final class KeyInspector {
     }
   }
 
-  private static boolean signed(X509Certificate authority, X509Certificate certificate) {
-    if (certificate.equals(authority)) {
-      return true;
-    }
+  static boolean signed(X509Certificate authority, X509Certificate certificate) {
     try {
       certificate.verify(authority.getPublicKey());
       return true;
@@ -153,15 +148,6 @@ final class KeyInspector {
       return signature.verify(signed);
     } catch (GeneralSecurityException e) {
       return false;
-    }
-  }
-
-  private void checkPermissions() {
-    for (String name : KeyFiles.SECRET) {
-      String warning = SecretFilePermissions.warning(folder.resolve(name));
-      if (warning != null) {
-        warnings.add(warning);
-      }
     }
   }
 }

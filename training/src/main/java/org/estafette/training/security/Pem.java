@@ -101,8 +101,12 @@ final class Pem {
         .generatePrivate(new PKCS8EncodedKeySpec(info.getEncoded()));
   }
 
-  static String write(X509Certificate certificate) throws GeneralSecurityException {
-    return write("CERTIFICATE", certificate.getEncoded());
+  static String write(X509Certificate certificate) {
+    try {
+      return write("CERTIFICATE", certificate.getEncoded());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("a new certificate cannot be encoded", e);
+    }
   }
 
   static String write(PrivateKey key) {

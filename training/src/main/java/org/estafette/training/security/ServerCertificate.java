@@ -3,14 +3,12 @@ package org.estafette.training.security;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
-import org.estafette.platform.Sha256;
 
 /** A self-signed certificate with its key, for a server that clients know by its fingerprint. */
 public final class ServerCertificate {
@@ -47,8 +45,6 @@ public final class ServerCertificate {
           Pem.privateKey(folder.resolve(KeyFiles.KEY)));
     } catch (BadKeyFileException e) {
       throw new IOException(e.text(), e);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a new certificate cannot be encoded", e);
     }
   }
 
@@ -59,10 +55,6 @@ public final class ServerCertificate {
 
   /** The SHA-256 of the certificate. */
   public byte[] fingerprint() {
-    try {
-      return Sha256.of(certificate.getEncoded());
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a parsed certificate cannot be encoded", e);
-    }
+    return CertificateInfo.digest(certificate);
   }
 }

@@ -10,11 +10,10 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
 import org.estafette.channel.Endpoint;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +69,8 @@ public final class TlsProbe {
   public static @Nullable X509Certificate certificate(InetSocketAddress at, int timeout)
       throws IOException {
     AtomicReference<X509Certificate> presented = new AtomicReference<>();
-    SSLSocket socket = connect(RecordingTrustManager.context(presented), at, timeout);
+    TrustManager[] recording = {new RecordingTrustManager(presented)};
+    SSLSocket socket = connect(KeyFolder.context(null, recording), at, timeout);
     try (socket) {
       socket.startHandshake();
     } catch (SSLException | SocketException e) {
@@ -121,56 +121,19 @@ public final class TlsProbe {
    * Records the server's certificate and then rejects it, so nothing is ever sent to an untrusted
    * server.
    */
-  private static final class RecordingTrustManager extends X509ExtendedTrustManager {
-    private final AtomicReference<X509Certificate> presented;
-
-    private RecordingTrustManager(AtomicReference<X509Certificate> presented) {
-      this.presented = presented;
-    }
-
-    static SSLContext context(AtomicReference<X509Certificate> presented) {
-      return KeyFolder.context(null, new TrustManager[] {new RecordingTrustManager(presented)});
-    }
-
-    private void recordAndReject(X509Certificate[] chain) throws CertificateException {
+  private record RecordingTrustManager(AtomicReference<X509Certificate> presented)
+      implements X509TrustManager {
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
       presented.set(chain[0]);
       throw new CertificateException("rejected after inspection");
     }
 
     @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type)
-        throws CertificateException {
-      recordAndReject(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
-        throws CertificateException {
-      recordAndReject(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-        throws CertificateException {
-      recordAndReject(chain);
-    }
-
-    @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      recordAndReject(chain);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-        throws CertificateException {
-      recordAndReject(chain);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-        throws CertificateException {
-      recordAndReject(chain);
+      checkServerTrusted(chain, type);
     }
 
     @Override
