@@ -77,14 +77,8 @@ final class CopyCheck {
 
     return bytes -> {
       if (done.addAndGet(bytes) < total && pace.isDue()) {
-        notices.accept(
-            Notice.of(
-                Label.CHECKING,
-                VisibleText.of(root.toString())
-                    + ": "
-                    + 100 * done.get() / total
-                    + " % of "
-                    + Sizes.bytes(total)));
+        String share = 100 * done.get() / total + " % of " + Sizes.bytes(total);
+        notices.accept(Notice.of(Label.CHECKING, VisibleText.of(root.toString()) + ": " + share));
       }
     };
   }

@@ -101,16 +101,11 @@ public final class DataCheck {
                   + " to change the data, start a new run from the checkpoint with --model");
         }
       }
-      notices.accept(
-          Notice.caution(
-                  "the run goes on with other "
-                      + (change.training() ? "training" : "held-out")
-                      + " data: "
-                      + change.what()
-                      + (change.training() && byEpochs
-                          ? "; some samples are repeated or left out"
-                          : ""))
-              .about(Topic.RESUMED_EPOCHS));
+      String data = change.training() ? "training" : "held-out";
+      String effect =
+          change.training() && byEpochs ? "; some samples are repeated or left out" : "";
+      String text = "the run goes on with other " + data + " data: " + change.what() + effect;
+      notices.accept(Notice.caution(text).about(Topic.RESUMED_EPOCHS));
       changes.add(change.finding(savedTokens(folder, parts)));
     }
     DataManifest next = now.withChanges(changes);

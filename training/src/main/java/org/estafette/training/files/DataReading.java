@@ -136,13 +136,10 @@ final class DataReading {
           && piece.bytes() >= KnownDigests.LARGE) {
         continue; // With data.max-bytes, most of a large corpus may not be read.
       }
+      Range range = new Range(listed.getValue(), piece.offset(), piece.bytes());
       found
           .computeIfAbsent(listed.getKey(), _ -> new ArrayList<>())
-          .add(
-              new Found(
-                  new Range(listed.getValue(), piece.offset(), piece.bytes()),
-                  piece.trainingTokens(),
-                  piece.validationTokens()));
+          .add(new Found(range, piece.trainingTokens(), piece.validationTokens()));
     }
     return found;
   }

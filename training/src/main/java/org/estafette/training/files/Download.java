@@ -120,7 +120,11 @@ final class Download {
       } else if (!missing.isEmpty()) {
         FetchProgress progress =
             new FetchProgress(
-                part, listed.bytes(), listed.bytes() - bytes, notices, System::nanoTime);
+                "the " + part.label,
+                listed.bytes(),
+                listed.bytes() - bytes,
+                notices,
+                System::nanoTime);
         progress.begin();
         fetch(new ConcurrentLinkedQueue<>(missing), progress);
         progress.end();
@@ -210,14 +214,13 @@ final class Download {
   private void fetchChecked(int index, FetchProgress progress) throws IOException {
     ListedFile file = file(index);
     String name = VisibleText.of(listed.nameOf(file));
+    Notice again = Notice.of(Label.FETCHING, name + " again, because its SHA-256 was wrong");
     Transfer transfer =
         new ListedTransfer(
             file,
             from -> source.open(file.sha256(), from),
             progress::add,
-            () ->
-                notices.accept(
-                    Notice.of(Label.FETCHING, name + " again, because its SHA-256 was wrong")));
+            () -> notices.accept(again));
     if (!isRight(
         index, PartialFile.fetch(transfer, entry.partial(index), target(index), retries))) {
       throw new ConfigException(

@@ -6,6 +6,7 @@ import java.util.function.LongSupplier;
 import org.estafette.cache.Sizes;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
+import org.estafette.notice.Texts;
 
 /** Tells in a few lines how the fetching of a part goes. Thread-safe. */
 final class FetchProgress {
@@ -20,10 +21,6 @@ final class FetchProgress {
   private final AtomicLong received = new AtomicLong();
 
   /** {@code before} of the {@code total} bytes are there already. */
-  FetchProgress(Part part, long total, long before, Consumer<Notice> notices, LongSupplier clock) {
-    this("the " + part.label, total, before, notices, clock);
-  }
-
   FetchProgress(
       String what, long total, long before, Consumer<Notice> notices, LongSupplier clock) {
     this.what = what;
@@ -35,13 +32,9 @@ final class FetchProgress {
 
   void begin() {
     if (total >= ANNOUNCED_BYTES) {
+      String rest = before == 0 ? "" : "the last " + Sizes.bytes(total - before) + " of ";
       notices.accept(
-          Notice.of(
-              Label.FETCHING,
-              what
-                  + " from the coordinator: "
-                  + (before == 0 ? "" : "the last " + Sizes.bytes(total - before) + " of ")
-                  + Sizes.bytes(total)));
+          Notice.of(Label.FETCHING, what + " from the coordinator: " + rest + Sizes.bytes(total)));
     }
   }
 
@@ -49,34 +42,19 @@ final class FetchProgress {
     long sum = received.addAndGet(bytes);
     if (sum > 0 && before + sum < total && pace.isDue()) {
       double rate = sum / pace.seconds();
-      notices.accept(
-          Notice.of(
-              Label.FETCHING,
-              what
-                  + ": "
-                  + 100 * (before + sum) / total
-                  + " % of "
-                  + Sizes.bytes(total)
-                  + " at "
-                  + Sizes.bytes((long) rate)
-                  + "/s, "
-                  + Sizes.seconds((total - before - sum) / rate)
-                  + " left"));
+      String done = 100 * (before + sum) / total + " % of " + Sizes.bytes(total);
+      String left = Sizes.seconds((total - before - sum) / rate);
+      String text =
+          Texts.format("%s: %s at %s/s, %s left", what, done, Sizes.bytes((long) rate), left);
+      notices.accept(Notice.of(Label.FETCHING, text));
     }
   }
 
   void end() {
     double seconds = pace.seconds();
-    notices.accept(
-        Notice.of(
-            Label.FETCHED,
-            what
-                + ": "
-                + Sizes.bytes(received.get())
-                + " in "
-                + Sizes.seconds(seconds)
-                + (seconds < 1
-                    ? ""
-                    : ", " + Sizes.bytes((long) (received.get() / seconds)) + "/s")));
+    String rate = seconds < 1 ? "" : ", " + Sizes.bytes((long) (received.get() / seconds)) + "/s";
+    String text =
+        what + ": " + Sizes.bytes(received.get()) + " in " + Sizes.seconds(seconds) + rate;
+    notices.accept(Notice.of(Label.FETCHED, text));
   }
 }

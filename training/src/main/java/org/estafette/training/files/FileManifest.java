@@ -14,8 +14,19 @@ import org.estafette.notice.Require;
 import org.estafette.training.feed.RunData;
 import org.jspecify.annotations.Nullable;
 
-/** What the workers of a run read from disk, by size and SHA-256. It holds no absolute paths. */
-public final class FileManifest {
+/**
+ * What the workers of a run read from disk, by size and SHA-256. It holds no absolute paths.
+ *
+ * @param unread bytes that the coordinator has yet to read; until that is 0 there are no parts
+ * @param phrases the {@link SharedPhrases} of the parts of the data, by their keys
+ * @param tokens the digest of the run's tokens; empty if its data has none
+ */
+public record FileManifest(
+    long unread,
+    RunData data,
+    List<ListedPart> parts,
+    Map<String, List<Long>> phrases,
+    String tokens) {
   /** The largest size of a manifest. */
   public static final int MAX_BYTES = 32 << 20;
 
@@ -34,51 +45,28 @@ public final class FileManifest {
               DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
 
-  /**
-   * The JSON.
-   *
-   * @param unread bytes that the coordinator has yet to read; until that is 0 there are no parts
-   * @param phrases see {@link FileManifest#phrases}
-   * @param tokens see {@link FileManifest#tokens}
-   */
-  record Content(
-      long unread,
-      RunData data,
-      List<ListedPart> parts,
-      Map<String, List<Long>> phrases,
-      String tokens) {
-    Content {
-      parts = List.copyOf(parts);
-      phrases =
-          phrases.entrySet().stream()
-              .collect(
-                  Collectors.toMap(
-                      Map.Entry::getKey,
-                      e -> List.copyOf(e.getValue()),
-                      (a, _) -> a,
-                      TreeMap::new));
-      Require.argument(
-          unread >= 0
-              && parts.size() <= MAX_PARTS
-              && parts.stream().map(ListedPart::key).distinct().count() >= parts.size(),
-          "a negative size, too many parts, or one part twice");
-    }
-  }
-
-  private final Content content;
-
-  private FileManifest(Content content) {
-    this.content = content;
+  public FileManifest {
+    parts = List.copyOf(parts);
+    phrases =
+        phrases.entrySet().stream()
+            .collect(
+                Collectors.toMap(
+                    Map.Entry::getKey, e -> List.copyOf(e.getValue()), (a, _) -> a, TreeMap::new));
+    Require.argument(
+        unread >= 0
+            && parts.size() <= MAX_PARTS
+            && parts.stream().map(ListedPart::key).distinct().count() >= parts.size(),
+        "a negative size, too many parts, or one part twice");
   }
 
   static FileManifest of(
       List<ListedPart> parts, Map<String, List<Long>> phrases, RunData data, String tokens) {
-    return new FileManifest(new Content(0, data, parts, phrases, tokens));
+    return new FileManifest(0, data, parts, phrases, tokens);
   }
 
   /** Stands in while the digests are being computed. */
   static FileManifest pending(long unread, RunData data) {
-    return new FileManifest(new Content(Math.max(1, unread), data, List.of(), Map.of(), ""));
+    return new FileManifest(Math.max(1, unread), data, List.of(), Map.of(), "");
   }
 
   /**
@@ -88,7 +76,7 @@ public final class FileManifest {
    * @throws IllegalArgumentException if it is no valid manifest; the message is safe to print
    */
   static FileManifest parse(byte[] json) {
-    return new FileManifest(parse(json, Content.class));
+    return parse(json, FileManifest.class);
   }
 
   /** The same for another list that the coordinator serves. */
@@ -112,32 +100,19 @@ public final class FileManifest {
 
   byte[] json() {
     try {
-      return JSON.writeValueAsBytes(content);
+      return JSON.writeValueAsBytes(this);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("a manifest has only text and numbers", e);
     }
   }
 
-  long unread() {
-    return content.unread();
-  }
-
-  RunData data() {
-    return content.data();
-  }
-
   /** Null if the run's workers do not read such a part. */
   @Nullable ListedPart get(Part part) {
-    return content.parts().stream().filter(p -> p.key().equals(part.key)).findAny().orElse(null);
+    return parts.stream().filter(p -> p.key().equals(part.key)).findAny().orElse(null);
   }
 
   /** The {@link SharedPhrases} of a part of the data; none if the run keeps that to itself. */
   List<Long> phrases(Part part) {
-    return content.phrases().getOrDefault(part.key, List.of());
-  }
-
-  /** The digest of the run's tokens; empty if its data has none. */
-  String tokens() {
-    return content.tokens();
+    return phrases.getOrDefault(part.key, List.of());
   }
 }

@@ -198,7 +198,7 @@ final class FilePlan {
       return new Step(
           part, Action.REFUSE, missing(part, listed, found == null ? "" : differs), listed, found);
     }
-    moveToCache(part, listed);
+    set(part, cache.entry(listed).root(listed));
     return new Step(part, Action.FETCH, instead, listed, found);
   }
 
@@ -250,11 +250,6 @@ final class FilePlan {
         reason,
         part.isData() ? "a copy, or data of this node's own," : "a copy",
         part.option);
-  }
-
-  private void moveToCache(Part part, ListedPart listed) {
-    CachedPart entry = cache.entry(listed);
-    set(part, entry.root(listed));
   }
 
   private void set(Part part, Path place) {

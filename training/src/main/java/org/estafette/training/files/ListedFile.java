@@ -2,6 +2,7 @@ package org.estafette.training.files;
 
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.estafette.notice.Require;
 
 /**
@@ -28,15 +29,8 @@ public record ListedFile(String name, long size, String sha256) {
 
   /** Whether a path stays below the folder that it is resolved in. */
   static boolean isLocation(String path) {
-    if (path.getBytes(StandardCharsets.UTF_8).length > MAX_LOCATION_BYTES) {
-      return false;
-    }
-    for (String name : path.split("/", -1)) {
-      if (!isName(name)) {
-        return false;
-      }
-    }
-    return true;
+    return path.getBytes(StandardCharsets.UTF_8).length <= MAX_LOCATION_BYTES
+        && Stream.of(path.split("/", -1)).allMatch(ListedFile::isName);
   }
 
   /** Whether a text can only mean an entry of a folder. */

@@ -98,9 +98,10 @@ record ListedPart(
     }
     for (String name : names) {
       for (int slash = name.indexOf('/'); slash >= 0; slash = name.indexOf('/', slash + 1)) {
-        if (names.contains(name.substring(0, slash))) {
-          throw new IllegalArgumentException(name + " is below a file (expected a folder)");
-        }
+        Require.argument(
+            !names.contains(name.substring(0, slash)),
+            "%s is below a file (expected a folder)",
+            name);
       }
     }
   }

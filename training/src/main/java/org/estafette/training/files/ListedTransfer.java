@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.function.IntConsumer;
+import org.apache.commons.io.function.IOFunction;
 import org.estafette.format.download.PartialFile;
 import org.estafette.format.download.Transfer;
 import org.estafette.platform.Sha256;
@@ -11,15 +12,12 @@ import org.estafette.platform.Sha256;
 /**
  * A file of the manifest on its way from the coordinator, or from a copy on this disk.
  *
+ * @param bytes reads the file from an offset on
  * @param again is called before it is fetched a second time
  */
-record ListedTransfer(ListedFile file, Bytes bytes, IntConsumer progress, Runnable again)
+record ListedTransfer(
+    ListedFile file, IOFunction<Long, InputStream> bytes, IntConsumer progress, Runnable again)
     implements Transfer {
-  /** Reads the file from an offset on. */
-  @FunctionalInterface
-  interface Bytes {
-    InputStream from(long offset) throws IOException;
-  }
 
   @Override
   public long size() {
@@ -38,7 +36,7 @@ record ListedTransfer(ListedFile file, Bytes bytes, IntConsumer progress, Runnab
 
   @Override
   public InputStream open(PartialFile partial) throws IOException {
-    return bytes.from(partial.length());
+    return bytes.apply(partial.length());
   }
 
   @Override

@@ -81,14 +81,9 @@ public record NodeFiles(RunConfig config, @Nullable RunData run, String tokens, 
       Consumer<Notice> notices)
       throws IOException {
     FileCache cache = FileCache.ofUser(config.network().files().cacheSize());
+    Retries retries = CoordinatorPatience.retries(PATIENCE, refusal, notices);
     try {
-      return obtain(
-          config,
-          source,
-          sameMachine,
-          cache,
-          CoordinatorPatience.retries(PATIENCE, refusal, notices),
-          notices);
+      return obtain(config, source, sameMachine, cache, retries, notices);
     } catch (InvalidPathException e) {
       throw new ConfigException(
           "this system cannot name the run's file "

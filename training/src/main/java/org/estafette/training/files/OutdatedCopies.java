@@ -18,7 +18,6 @@ import org.estafette.format.download.Retries;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether the data that a node's user has named is a copy that no longer matches the
@@ -143,15 +142,12 @@ public final class OutdatedCopies {
       throws IOException {
     List<Part> same = new ArrayList<>();
     for (Part part : ofRun) {
-      if (matches(own, manifest.get(part))) {
+      ListedPart listed = Objects.requireNonNull(manifest.get(part));
+      if (CopyCheck.difference(own, listed, configured, notices).isEmpty()) {
         same.add(part);
       }
     }
     return same;
-  }
-
-  private boolean matches(Part own, @Nullable ListedPart listed) throws IOException {
-    return listed != null && CopyCheck.difference(own, listed, configured, notices).isEmpty();
   }
 
   private void remember(LocalFiles copy) throws IOException {

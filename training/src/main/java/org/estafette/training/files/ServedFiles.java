@@ -305,14 +305,10 @@ public final class ServedFiles implements FileSource, AutoCloseable {
       Map<String, Served> byDigest = new HashMap<>();
       DataManifest recorded = recorded();
       String withoutSamples = samples == null ? "" : serveSamples(samples, listed, byDigest);
-      parts.forEach((part, files) ->
-          listed.add(
-              describe(
-                  part,
-                  recorded == null ? files : files.recordedIn(recorded, part),
-                  withoutSamples,
-                  byDigest,
-                  phrases)));
+      parts.forEach((part, files) -> {
+        LocalFiles known = recorded == null ? files : files.recordedIn(recorded, part);
+        listed.add(describe(part, known, withoutSamples, byDigest, phrases));
+      });
       index.complete(new Index(FileManifest.of(listed, phrases, data, tokens).json(), byDigest));
     } catch (RuntimeException e) {
       LOG.error("cannot make the manifest of the run's files", e);

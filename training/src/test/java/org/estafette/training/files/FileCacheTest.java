@@ -237,7 +237,7 @@ final class FileCacheTest {
     AtomicLong clock = new AtomicLong();
     FetchProgress progress =
         new FetchProgress(
-            Part.MODEL, 9_000_000_000L, 0, Notices.asLines(disks.notices::add), clock::get);
+            "the model", 9_000_000_000L, 0, Notices.asLines(disks.notices::add), clock::get);
     progress.begin();
     for (int second = 0; second < 3600; second++) {
       clock.addAndGet(1_000_000_000);
