@@ -161,13 +161,12 @@ public final class CombinedHistory {
     for (Session s : all) {
       events.addAll(s.events());
       if (!s.ended()) {
-        s.undecided()
-            .forEach(n -> {
-              HistoryEvent.Lost gone =
-                  new HistoryEvent.Lost(s.last(), n, "gone with the server's process");
-              count(gone);
-              events.add(gone);
-            });
+        for (PushId name : s.undecided()) {
+          HistoryEvent gone =
+              new HistoryEvent.Lost(s.last(), name, "gone with the server's process");
+          count(gone);
+          events.add(gone);
+        }
         events.add(new HistoryEvent.ServerGone(s.last()));
       }
     }
@@ -281,7 +280,6 @@ public final class CombinedHistory {
   /**
    * The part of a file that one server wrote.
    *
-   * @param generation of the server
    * @param events in order
    * @param ended whether the end of the server was recorded
    */
@@ -311,14 +309,9 @@ public final class CombinedHistory {
 
     /** Each server counts its turns from 0, so the session makes them unique. */
     private static HistoryEvent withUniqueTurn(HistoryEvent.Applied a, int session) {
+      long turn = a.turn() + ((long) session << 40);
       return new HistoryEvent.Applied(
-          a.at(),
-          a.name(),
-          a.generation(),
-          a.version(),
-          a.weight(),
-          a.turn() + ((long) session << 40),
-          a.steps());
+          a.at(), a.name(), a.generation(), a.version(), a.weight(), turn, a.steps());
     }
 
     private static void add(List<Session> all, long generation, List<HistoryEvent> events) {

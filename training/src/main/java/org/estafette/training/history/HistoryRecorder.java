@@ -46,7 +46,6 @@ public final class HistoryRecorder implements PeerRecorder.Sink, AutoCloseable {
    *
    * @param folder for the files of all processes
    * @param who name of the process within the run
-   * @param run number of the run
    * @param oneByOne whether each push increases the version by one
    * @param vectors whether to write each push's vector, too
    * @throws IOException if the file cannot be created

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The history of one process.
  *
- * @param run the number of its run
  * @param simulated whether it simulated the whole run
  * @param oneByOne whether each push increases the version by one
  * @param events in the order in which they were written

@@ -60,25 +60,18 @@ public final class DecisionMetrics {
   }
 
   public static Metric.WorkerEvent of(double at, Decision.Quarantined q) {
-    return line(
-        at,
-        q.worker(),
-        Metric.Kind.QUARANTINED,
-        (q.refusals() == 0
-                ? ""
-                : q.refusals() + " of its recent pushes were refused, most recently: ")
-            + q.reason().key()
-            + ", "
-            + q.detail());
+    String count =
+        q.refusals() == 0
+            ? ""
+            : q.refusals() + " of its recent pushes were refused, most recently: ";
+    String why = count + q.reason().key() + ", " + q.detail();
+    return line(at, q.worker(), Metric.Kind.QUARANTINED, why);
   }
 
   public static Metric.WorkerEvent of(double at, Decision.Released r) {
-    return line(
-        at,
-        r.worker(),
-        Metric.Kind.RELEASED,
-        (r.by().isEmpty() ? r.goodPushes() + " good pushes in a row" : "manually, by " + r.by())
-            + "; its next round counts again");
+    String why =
+        r.by().isEmpty() ? r.goodPushes() + " good pushes in a row" : "manually, by " + r.by();
+    return line(at, r.worker(), Metric.Kind.RELEASED, why + "; its next round counts again");
   }
 
   public static Metric.WorkerEvent of(double at, Decision.Outlier o) {
@@ -87,39 +80,28 @@ public final class DecisionMetrics {
   }
 
   static Metric of(double at, Decision.Withdrawn w) {
-    return new Metric.WorkerEvent(
-        at,
-        w.worker().toString(),
-        Metric.Kind.NOTE,
+    String text =
         Texts.format(
             "%s local steps (%s tokens) no longer count and are assigned again, because a part of"
                 + " them has not reached the model",
-            w.steps(), w.tokens()),
-        w.incarnation(),
-        w.steps());
+            w.steps(), w.tokens());
+    return new Metric.WorkerEvent(
+        at, w.worker().toString(), Metric.Kind.NOTE, text, w.incarnation(), w.steps());
   }
 
   static Metric of(double at, Decision.Wasted w) {
-    return new Metric.WorkerEvent(
-        at,
-        w.worker().toString(),
-        Metric.Kind.NOTE,
+    String text =
         Texts.format(
             "%s local steps (%s tokens) of round %s were discarded: %s",
-            w.steps(), w.tokens(), w.round(), w.reason()),
-        w.incarnation(),
-        w.steps());
+            w.steps(), w.tokens(), w.round(), w.reason());
+    return new Metric.WorkerEvent(
+        at, w.worker().toString(), Metric.Kind.NOTE, text, w.incarnation(), w.steps());
   }
 
   static Metric of(double at, Decision.Rewired r) {
-    return line(
-        at,
-        r.worker(),
-        Metric.Kind.NOTE,
-        Texts.format(
-            "neighbours are now %s (epoch %s)",
-            r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", ")),
-            r.generation()));
+    String names = r.neighbours().stream().map(PeerId::toString).collect(Collectors.joining(", "));
+    String text = Texts.format("neighbours are now %s (epoch %s)", names, r.generation());
+    return line(at, r.worker(), Metric.Kind.NOTE, text);
   }
 
   private static Metric.WorkerEvent line(

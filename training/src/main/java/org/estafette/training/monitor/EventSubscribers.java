@@ -21,19 +21,15 @@ final class EventSubscribers {
   synchronized void add(Metric metric) {
     LiveEvent event = new LiveEvent(next++, metric);
     recent.add(event);
-    for (Consumer<LiveEvent> listener : List.copyOf(listeners)) {
-      deliver(listener, event);
-    }
+    List.copyOf(listeners).forEach(listener -> deliver(listener, event));
   }
 
   /** A subscriber that throws is removed: a reader's bug must not end the run. */
-  private boolean deliver(Consumer<LiveEvent> listener, LiveEvent event) {
+  private void deliver(Consumer<LiveEvent> listener, LiveEvent event) {
     try {
       listener.accept(event);
-      return true;
     } catch (RuntimeException e) {
-      listeners.removeIf(l -> l == listener);
-      return false;
+      remove(listener);
     }
   }
 
@@ -47,9 +43,8 @@ final class EventSubscribers {
     listeners.add(subscription);
     if (lastSeen >= 0) {
       for (LiveEvent event : recent.all()) {
-        if (event.id() > lastSeen
-            && (!listeners.contains(subscription) || !deliver(subscription, event))) {
-          break;
+        if (event.id() > lastSeen && listeners.contains(subscription)) {
+          deliver(subscription, event);
         }
       }
     }

@@ -508,13 +508,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   @Override
   public synchronized TopologyStatus topology() {
-    return TopologyStatus.of(
-        identity,
-        Objects.requireNonNullElse(graph, identity.topology()),
-        generation,
-        server,
-        statistics,
-        neighbours);
+    String kind = Objects.requireNonNullElse(graph, identity.topology());
+    return TopologyStatus.of(identity, kind, generation, server, statistics, neighbours);
   }
 
   @Override

@@ -32,13 +32,10 @@ final class RecentPushes {
     if (refused < WARNING_THRESHOLD) {
       return Optional.empty();
     }
-    return Optional.of(
-        refused
-            + " of the last "
-            + recent.size()
-            + " pushes were refused: "
-            + counts.entrySet().stream()
-                .map(e -> e.getKey() + " " + e.getValue())
-                .collect(Collectors.joining(", ")));
+    String why =
+        counts.entrySet().stream()
+            .map(e -> e.getKey() + " " + e.getValue())
+            .collect(Collectors.joining(", "));
+    return Optional.of(refused + " of the last " + recent.size() + " pushes were refused: " + why);
   }
 }

@@ -6,11 +6,10 @@ import java.util.List;
 
 /** Keeps the newest items, oldest first. */
 final class RingBuffer<T> {
-  private final ArrayDeque<T> items;
+  private final ArrayDeque<T> items = new ArrayDeque<>();
   private final int capacity;
 
   RingBuffer(int capacity) {
-    this.items = new ArrayDeque<>();
     this.capacity = capacity;
   }
 

@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 public final class RunMonitor {
   private final PushCounts counts = new PushCounts();
   private final ExchangeCounts exchanges = new ExchangeCounts();
-  private final ParticipantTracker participants = new ParticipantTracker();
   private final TelemetryCollector telemetry = new TelemetryCollector();
   private final OpenRounds openRounds = new OpenRounds();
   private final RoundShares roundShares = new RoundShares();
@@ -222,19 +221,12 @@ public final class RunMonitor {
     /**
      * The counts as a progress line.
      *
-     * @param at seconds to show
-     * @param tokensPerSecond to show
      * @param isNew whether the validation is new
      */
     public Metric.ProgressPoint point(double at, double tokensPerSecond, boolean isNew) {
       RewardProgress rewards = rewards();
-      return point(
-          at,
-          isNew,
-          tokensPerSecond,
-          null,
-          isNew || rewards == null ? rewards : rewards.with(null),
-          tokens);
+      RewardProgress shown = isNew || rewards == null ? rewards : rewards.with(null);
+      return point(at, isNew, tokensPerSecond, null, shown, tokens);
     }
 
     private Metric.ProgressPoint point(
@@ -276,7 +268,7 @@ public final class RunMonitor {
   public RunMonitor(long budgetTokens, Consumer<Metric> log) {
     this.metrics = new MetricWriter(log);
     this.work = new WorkCounts(budgetTokens, machines);
-    this.workers = new WorkerStates(participants, machines, doubts, metrics, this::forget);
+    this.workers = new WorkerStates(machines, doubts, metrics, this::forget);
     this.trainingLoss = new TrainingLoss(work, openRounds, lossWatch);
     this.points = new ProgressPoints(work, metrics);
     this.untrainedReport = new UntrainedReport(findings, metrics);
@@ -313,7 +305,7 @@ public final class RunMonitor {
     shares
         .flatMap(s -> s.review(at, whyUnused))
         .map(news -> EventTopic.MACHINES.text(ShareText.lines(news, "the answers now")))
-        .ifPresent(text -> event(at, Metric.RunKind.NOTE, text));
+        .ifPresent(text -> metrics.note(at, text));
   }
 
   /** A node on that host could not start a worker. */
@@ -334,7 +326,7 @@ public final class RunMonitor {
     work.restoreOtherData(saved.otherDataSteps(), saved.extraSteps());
     gaps.restore(saved.gaps());
     scripts.save(saved.scripts());
-    participants.resume(saved.restarts());
+    workers.resume(saved.restarts());
     exchanges.resume(saved.exchanges());
     doubts.restore(saved.doubts() == null ? List.of() : saved.doubts());
     snapshot = takeSnapshot(startsAt);
@@ -407,17 +399,12 @@ public final class RunMonitor {
   public void fault(double at, FaultEvent event) {
     String who = FaultKind.names(event.fault()).stream().findFirst().orElse(null);
     if (event.fault() instanceof Fault.Kill kill && event.phase() == FaultEvent.Phase.BEGAN) {
-      participants.killed(kill.who(), event.id());
+      workers.killed(kill.who(), event.id());
     }
+    String kind = FaultKind.of(event.fault()).word();
+    String phase = event.phase().word();
     metrics.write(
-        new Metric.FaultRecord(
-            at,
-            event.id(),
-            FaultKind.of(event.fault()).word(),
-            who,
-            event.phase().word(),
-            event.text(),
-            event.met()));
+        new Metric.FaultRecord(at, event.id(), kind, who, phase, event.text(), event.met()));
   }
 
   /** A restored simulation goes on with this worker's round, on that share of each batch. */
@@ -452,9 +439,8 @@ public final class RunMonitor {
   public boolean goBackToMean(double at, PeerProgress mean, double batches) {
     long lost = work.localSteps() - mean.steps();
     if (lost > 0) {
-      event(
+      metrics.note(
           at,
-          Metric.RunKind.NOTE,
           EventTopic.WARNING.text(
               Texts.format(
                   "the workers' latest rounds are not in their last mean, so the run goes back from"
@@ -470,7 +456,7 @@ public final class RunMonitor {
 
   /** Marks a worker from before the resume as still live. */
   public void present(PeerId worker) {
-    participants.present(worker);
+    workers.present(worker);
     shares.ifPresent(s -> s.present(worker));
   }
 
@@ -487,7 +473,7 @@ public final class RunMonitor {
       case Decision.Applied a -> applied(at, a);
       case Decision.Refused r -> {
         counts.refused(r.reason().key(), 1);
-        diverged.refused(at, r, participants.workers());
+        diverged.refused(at, r, workers.live());
         metrics.write(DecisionMetrics.of(at, r));
       }
       case Decision.Joined j -> {
@@ -548,7 +534,7 @@ public final class RunMonitor {
   }
 
   private void forget(PeerId worker) {
-    participants.forget(worker);
+    workers.forget(worker);
     machines.forget(worker);
     roundShares.forget(worker);
     doubts.forget(worker);
@@ -659,9 +645,8 @@ public final class RunMonitor {
   public void figures(double at, PeerId worker, Map<String, Double> figures) {
     if (!telemetry.figures(worker, figures) && !leftOutFigures) {
       leftOutFigures = true;
-      event(
+      metrics.note(
           at,
-          Metric.RunKind.NOTE,
           Texts.format(
               "some figures of %s are not shown (expected at most %s names in a run, each %s)",
               worker, Figures.MOST, Figures.NAMES));
@@ -766,9 +751,7 @@ public final class RunMonitor {
   }
 
   private void warnIfDiverging(double at) {
-    lossWatch
-        .news()
-        .ifPresent(text -> event(at, Metric.RunKind.NOTE, EventTopic.WARNING.text(text)));
+    lossWatch.news().ifPresent(text -> metrics.note(at, EventTopic.WARNING.text(text)));
   }
 
   /**
@@ -915,14 +898,6 @@ public final class RunMonitor {
     return points.heldBack();
   }
 
-  private static @Nullable Double loss(@Nullable Score score) {
-    return score == null ? null : score.loss();
-  }
-
-  private static @Nullable Double accuracy(@Nullable Score score) {
-    return score == null || !score.classifies() ? null : score.accuracy();
-  }
-
   private Snapshot takeSnapshot(double at) {
     return new Snapshot(
         at,
@@ -934,13 +909,13 @@ public final class RunMonitor {
         trainingLoss.average(),
         throughput.tokensPerSecond(),
         new Snapshot.Validated(
-            loss(validation),
-            accuracy(validation),
+            validation == null ? null : (Double) validation.loss(),
+            validation == null || !validation.classifies() ? null : (Double) validation.accuracy(),
             validatedExtras,
             rewards == null ? null : rewards.now()),
         work.version(),
-        participants.workers().size(),
-        participants.restarts(),
+        workers.live().size(),
+        workers.restarts(),
         new Snapshot.Updates(
             counts.pushes().with(counts.bytesPerToken(work.tokens() - work.tokensBefore())),
             counts.staleness(),

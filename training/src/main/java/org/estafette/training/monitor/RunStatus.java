@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The status of a run. In JSON, the fields of its groups are its own.
  *
- * @param state what the run is doing
  * @param reason for that state, as text: who paused it, what it waits for
  * @param version updates of the global model
  * @param gain G = K·w·lr/(1−β) of the outer step
@@ -124,14 +123,12 @@ public record RunStatus(
    *
    * @param workers live workers
    * @param workersExpected configured number of workers
-   * @param restarts of workers
    */
   public record Crew(int workers, int workersExpected, int restarts) {}
 
   /**
    * The newest checkpoint.
    *
-   * @param path its folder
    * @param version of the model in it
    * @param seconds when it was written
    */

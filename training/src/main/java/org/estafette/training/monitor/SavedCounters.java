@@ -21,12 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param trainingSeconds of these, since the first round was assigned
  * @param pushes by outcome
  * @param staleness of the applied pushes
- * @param restarts of workers
  * @param exchanges of a run without a server; null with a server
  * @param wasted training in discarded rounds; null if there was none
  * @param doubts workers that may have harmed the run; null or empty for none
  * @param extraSteps see {@link WorkCounts#extraSteps()}
- * @param otherDataSteps as {@link RunMonitor#otherDataSteps}. They are saved apart, in the
+ * @param otherDataSteps as {@link WorkCounts#otherDataSteps}. They are saved apart, in the
  *     checkpoint's manifest
  * @param gaps saved apart too
  * @param scripts saved apart too; null unless users' scripts train

@@ -14,7 +14,6 @@ import java.util.SequencedSet;
  * @param generation of the graph, or the server's fencing generation
  * @param nodes the server, if there is one, and every worker that ever took part
  * @param links between live nodes
- * @param directed whether links are directed
  */
 public record TopologyStatus(
     String kind,

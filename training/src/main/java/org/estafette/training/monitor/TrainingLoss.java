@@ -59,10 +59,8 @@ public final class TrainingLoss {
     }
   }
 
-  private int workers() {
-    synchronized (losses) {
-      return losses.size();
-    }
+  private synchronized int workers() {
+    return losses.size();
   }
 
   /** {@code trainedOn} is the version that the round began with, or an earlier one. */
@@ -76,19 +74,16 @@ public final class TrainingLoss {
     double weight = LossAverage.ofRound(report.tokens(), budgetTokens);
     lossWatch.health().trained(loss, last, weight, trainedOn, work.version());
     lossWatch.trained(loss);
-    synchronized (losses) {
+    synchronized (this) {
       losses.merge(
           worker.toString(),
           last,
-          (average, newest) ->
-              LossAverage.afterRound(average, newest, report.tokens(), budgetTokens));
+          (average, _) -> LossAverage.afterRound(average, last, report.tokens(), budgetTokens));
     }
   }
 
-  void forget(PeerId worker) {
-    synchronized (losses) {
-      losses.remove(worker.toString());
-    }
+  synchronized void forget(PeerId worker) {
+    losses.remove(worker.toString());
   }
 
   /** The average of the run; NaN before the first round. */
@@ -97,9 +92,7 @@ public final class TrainingLoss {
   }
 
   /** The training loss of each worker; null before the first round. */
-  public @Nullable WorkerLosses byWorker() {
-    synchronized (losses) {
-      return losses.isEmpty() ? null : WorkerLosses.of(losses);
-    }
+  public synchronized @Nullable WorkerLosses byWorker() {
+    return losses.isEmpty() ? null : WorkerLosses.of(losses);
   }
 }

@@ -34,11 +34,6 @@ public record Validation(
     @Nullable Trend trend,
     Map<String, Double> bySource) {
 
-  public Validation withSources(Map<String, Double> losses) {
-    return new Validation(
-        score, sample, question, fineTune, extras, heldOut, answers, trend, losses);
-  }
-
   /** Of a loss alone. */
   public Validation(
       Score score,
@@ -48,9 +43,9 @@ public record Validation(
     this(score, sample, question, fineTune, Map.of(), null, List.of(), null, Map.of());
   }
 
-  public Validation withExtras(Map<String, Double> figures) {
+  public Validation with(Map<String, Double> figures, Map<String, Double> sourceLosses) {
     return new Validation(
-        score, sample, question, fineTune, figures, heldOut, answers, trend, bySource);
+        score, sample, question, fineTune, figures, heldOut, answers, trend, sourceLosses);
   }
 
   public Validation with(Trend compared) {

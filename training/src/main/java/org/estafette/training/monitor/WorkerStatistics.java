@@ -79,24 +79,19 @@ final class WorkerStatistics {
       recentBatches = kept * recentBatches + push.batches();
       recentSeconds = kept * recentSeconds + push.roundSeconds();
     }
-    counts.applied(
-        push.count(),
-        push.stalenessSum(),
-        push.staleness(),
-        push.outcome() == Metric.PushStatus.MERGED);
+    boolean merged = push.outcome() == Metric.PushStatus.MERGED;
+    counts.applied(push.count(), push.stalenessSum(), push.staleness(), merged);
     completeRestart(push.seconds());
   }
 
   /** The first push after a restart has been applied, so the time lost to the restart is known. */
   private void completeRestart(double at) {
-    if (restarts.isEmpty() || restarts.getLast().secondsLost() != null) {
-      return;
+    if (!restarts.isEmpty() && restarts.getLast().secondsLost() == null) {
+      WorkerStatus.Restart r = restarts.removeLast();
+      restarts.add(
+          new WorkerStatus.Restart(
+              r.seconds(), r.incarnation(), r.cause(), r.stepsLost(), at - r.seconds()));
     }
-    WorkerStatus.Restart r = restarts.getLast();
-    restarts.set(
-        restarts.size() - 1,
-        new WorkerStatus.Restart(
-            r.seconds(), r.incarnation(), r.cause(), r.stepsLost(), at - r.seconds()));
   }
 
   void add(Metric.WorkerEvent event) {

@@ -71,7 +71,6 @@ public record WorkerStatus(
    * @param accepted pushes applied one by one; without a server, rounds that were averaged
    * @param merged pushes applied together with others
    * @param refused pushes not applied, by reason
-   * @param staleness of its pushes
    * @param contribution its share in the model: Σ weight·steps of its applied pushes over that of
    *     all workers, 0 … 1
    */

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.algorithm.ModelState;
@@ -66,11 +67,12 @@ final class BatchScorer implements AutoCloseable {
   /**
    * Adds the scores that {@code known} lacks of the first {@code count} batches.
    *
-   * @param first runs before it scores
+   * @param first other work with the loaded model, which runs before it scores
    */
-  List<BatchScore> extend(List<BatchScore> known, FlatVector parameters, int count, Job first) {
+  List<BatchScore> extend(
+      List<BatchScore> known, FlatVector parameters, int count, Consumer<Scorer> first) {
     Scorer loaded = load(parameters);
-    first.with(loaded);
+    first.accept(loaded);
     return extend(known, loaded, count);
   }
 
@@ -101,7 +103,8 @@ final class BatchScorer implements AutoCloseable {
   }
 
   /** The same for a model that may be composite. */
-  List<BatchScore> extend(List<BatchScore> known, ModelAt model, int count, Job first) {
+  List<BatchScore> extend(
+      List<BatchScore> known, ModelAt model, int count, Consumer<Scorer> first) {
     ModelState state = model.composite();
     if (state == null) {
       return extend(known, model.dense(), count, first);
@@ -113,7 +116,7 @@ final class BatchScorer implements AutoCloseable {
     Float32Vector parameters = assembled;
     composite.parametersFor(prompt.get(), state, parameters);
     Scorer loaded = load(parameters);
-    first.with(loaded);
+    first.accept(loaded);
     List<Measurement> measured =
         composite.measure(
             state,
@@ -165,14 +168,6 @@ final class BatchScorer implements AutoCloseable {
 
   int batches() {
     return batches.count();
-  }
-
-  /** Other work with the loaded model. */
-  @FunctionalInterface
-  interface Job {
-    Job NONE = loaded -> {};
-
-    void with(Scorer loaded);
   }
 
   private void checkCancelled() {

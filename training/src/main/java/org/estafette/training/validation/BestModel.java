@@ -34,16 +34,15 @@ record BestModel(
   /** Null if there is none that is intact. */
   static @Nullable BestModel read(StateCheckpoints checkpoints) throws IOException {
     StoredCheckpoint best = checkpoints.best();
-    return best == null
-        ? null
-        : new BestModel(
-            best,
-            List.of(Json.LINES.readValue(best.file(SCORES), BatchScore[].class)),
-            best.files().contains(TASK)
-                ? Json.LINES.readValue(
-                    EarlierFields.complete(best.file(TASK)), RunScores.Saved.class)
-                : null,
-            best.files().contains(ESTIMATED));
+    if (best == null) {
+      return null;
+    }
+    List<BatchScore> scores = List.of(Json.LINES.readValue(best.file(SCORES), BatchScore[].class));
+    RunScores.Saved task =
+        best.files().contains(TASK)
+            ? Json.LINES.readValue(EarlierFields.complete(best.file(TASK)), RunScores.Saved.class)
+            : null;
+    return new BestModel(best, scores, task, best.files().contains(ESTIMATED));
   }
 
   /** Replaces the best checkpoint. */
@@ -61,13 +60,11 @@ record BestModel(
     if (estimated) {
       files.put(ESTIMATED, Json.LINES.writeValueAsBytes(true));
     }
-    return new BestModel(
+    StoredCheckpoint written =
         model.composite() == null
             ? checkpoints.writeBest(model.dense(), model.version(), model.tokens(), files)
-            : checkpoints.writeBest(model.composite(), model.version(), model.tokens(), files),
-        scores,
-        task,
-        estimated);
+            : checkpoints.writeBest(model.composite(), model.version(), model.tokens(), files);
+    return new BestModel(written, scores, task, estimated);
   }
 
   BestModel with(List<BatchScore> others) {
@@ -84,12 +81,9 @@ record BestModel(
   }
 
   FineTuneResult.Best describe(double loss) {
+    String place = RunFolder.BEST + "/" + checkpoint.folder().getFileName();
     return new FineTuneResult.Best(
-        loss,
-        tokens(),
-        RunFolder.BEST + "/" + checkpoint.folder().getFileName(),
-        task == null ? null : task.score(),
-        estimated);
+        loss, tokens(), place, task == null ? null : task.score(), estimated);
   }
 
   /** The tokens that it was trained on. */

@@ -127,9 +127,9 @@ final class FineTuneValidator implements Validator {
     FlatVector parameters =
         untrained.size() < plan.whole() ? parts.model().initialParameters() : null;
     if (parameters != null) {
-      BatchScorer.Job sample =
+      Consumer<Scorer> sample =
           firstSample != null
-              ? BatchScorer.Job.NONE
+              ? _ -> {}
               : loaded -> firstSample = sample(loaded, config, plan, false);
       untrained =
           time.validation(false, () -> scorer.extend(untrained, parameters, plan.curve(), sample));
@@ -143,12 +143,7 @@ final class FineTuneValidator implements Validator {
       save();
     }
     if (task.isWanted()) {
-      time.validation(
-          false,
-          () -> {
-            task.measureUntrained();
-            return task;
-          });
+      time.validation(false, task::measureUntrained);
       save();
     }
     return validation(score, firstSample, result(null, plan.whole(), false));
@@ -159,8 +154,8 @@ final class FineTuneValidator implements Validator {
       ModelAt now, RunConfig config, boolean sample, boolean last) {
     ValidationPlan plan = plan(config);
     int count = last ? plan.whole() : plan.curve();
-    BatchScorer.Job job =
-        sample ? loaded -> latestSample = sample(loaded, config, plan, last) : BatchScorer.Job.NONE;
+    Consumer<Scorer> job =
+        sample ? loaded -> latestSample = sample(loaded, config, plan, last) : _ -> {};
     List<BatchScore> scores =
         time.validation(
             last,
@@ -180,8 +175,7 @@ final class FineTuneValidator implements Validator {
         new Trend.Chance(
             PairedTests.lossesWithinChance(untrained, scores), task.changeWithinChance());
     return validation(BatchScore.mean(scores, plan.curve()), sample ? latestSample : null, result)
-        .withExtras(ofSubmodel)
-        .withSources(scorer.bySource(scores))
+        .with(ofSubmodel, scorer.bySource(scores))
         .with(Trend.of(result, result.score(), chance));
   }
 
@@ -193,7 +187,7 @@ final class FineTuneValidator implements Validator {
   /** The same as the scorer's, for parameters that were read for this and are freed afterwards. */
   private List<BatchScore> extend(List<BatchScore> known, FlatVector read, int count) {
     try {
-      return scorer.extend(known, read, count, BatchScorer.Job.NONE);
+      return scorer.extend(known, read, count, _ -> {});
     } finally {
       Pages.release(read);
     }
@@ -203,7 +197,7 @@ final class FineTuneValidator implements Validator {
     ModelAt read = saved.read(parts);
     return read.composite() == null
         ? extend(saved.scores(), read.dense(), count)
-        : scorer.extend(saved.scores(), read, count, BatchScorer.Job.NONE);
+        : scorer.extend(saved.scores(), read, count, _ -> {});
   }
 
   /** Catches up if the run has become longer, or its keys have changed. */

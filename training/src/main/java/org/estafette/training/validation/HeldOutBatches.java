@@ -3,6 +3,7 @@ package org.estafette.training.validation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
@@ -48,11 +49,7 @@ public final class HeldOutBatches {
 
   /** The tokens or rows of the first batches, without padding. */
   long tokens(int batches) {
-    long sum = 0;
-    for (int i = 0; i < batches; i++) {
-      sum += contents(i).tokens();
-    }
-    return sum;
+    return IntStream.range(0, batches).mapToLong(i -> contents(i).tokens()).sum();
   }
 
   /** The first batches in words, such as "34 of 100 held-out examples". */
@@ -62,10 +59,8 @@ public final class HeldOutBatches {
     }
     int sides = packed.examples().paired() ? 2 : 1;
     long all = packed.examples().validation().size() / sides;
-    long examples = 0;
-    for (int i = 0; i < batches; i++) {
-      examples += contents(i).examples() / sides;
-    }
+    long examples =
+        IntStream.range(0, batches).mapToLong(i -> contents(i).examples() / sides).sum();
     return (examples == all ? "" : Texts.format("%,d of ", examples))
         + Phrases.count(all, sides == 2 ? "held-out pair" : "held-out example");
   }

@@ -110,9 +110,9 @@ final class RunScores {
     return !parts.config().output().evaluation().judge().isEmpty();
   }
 
-  /** Does nothing if the untrained model has a score that {@link #isCurrent}. */
-  void measureUntrained() {
-    attempt(questions -> {
+  /** The untrained model's score, which is measured unless it {@link #isCurrent}. */
+  Optional<Saved> measureUntrained() {
+    return attempt(questions -> {
       if (!isCurrent(before)) {
         List<Answer> answers =
             restored(questions, before)

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.Scorer;
 import org.estafette.memory.FlatVector;
@@ -97,22 +98,17 @@ final class ScratchValidator implements Validator {
   private Validation measure(ModelAt model, RunConfig config, boolean sample) {
     int tokens = sample ? config.output().evaluation().sample() : 0;
     int batches = config.output().evaluation().batches();
+    int count = Math.min(batches, scorer.batches());
     if (model.composite() == null && !scorer.hasSources()) {
       Scorer loaded = scorer.load(model.dense());
       return validation(loaded.score(batches), samples.write(loaded, tokens, tokens, false))
-          .withExtras(scorer.scoreOfSubmodel(model, Math.min(batches, scorer.batches())));
+          .with(scorer.scoreOfSubmodel(model, count), Map.of());
     }
     AtomicReference<@Nullable String> text = new AtomicReference<>();
-    int count = Math.min(batches, scorer.batches());
-    List<BatchScore> scores =
-        scorer.extend(
-            List.of(),
-            model,
-            count,
-            loaded -> text.set(samples.write(loaded, tokens, tokens, false)));
+    Consumer<Scorer> job = loaded -> text.set(samples.write(loaded, tokens, tokens, false));
+    List<BatchScore> scores = scorer.extend(List.of(), model, count, job);
     return validation(BatchScore.mean(scores, count), text.get())
-        .withExtras(scorer.scoreOfSubmodel(model, count))
-        .withSources(scorer.bySource(scores));
+        .with(scorer.scoreOfSubmodel(model, count), scorer.bySource(scores));
   }
 
   private Validation validation(Score score, @Nullable String text) {
