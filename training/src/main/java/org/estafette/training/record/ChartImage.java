@@ -113,16 +113,11 @@ public final class ChartImage {
       text(left + 26, legend + 4, "start", series.name());
       left += width;
     }
-    return "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 "
-        + WIDTH
-        + " "
-        + (legend + 18)
-        + "' width='"
-        + WIDTH
-        + "' style='max-width:100%' font-family='sans-serif' font-size='13'>\n"
-        + "<rect width='100%' height='100%' fill='white'/>\n"
-        + svg
-        + "</svg>\n";
+    return Texts.format(
+        "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 %d %d' width='%d'"
+            + " style='max-width:100%%' font-family='sans-serif' font-size='13'>\n"
+            + "<rect width='100%%' height='100%%' fill='white'/>\n%s</svg>\n",
+        WIDTH, legend + 18, WIDTH, svg);
   }
 
   private List<String> points(List<@Nullable Double> values) {

@@ -39,8 +39,7 @@ public final class ChartPage {
   public void table(
       String name, String about, List<String> heads, List<List<String>> rows, Width width) {
     card(name, about, width);
-    body.table(heads, rows.stream().map(row -> row.stream().map(Html::escape).toList()).toList());
-    body.raw("</section>");
+    body.textTable(heads, rows).raw("</section>");
   }
 
   public void chart(String name, String about, Chart chart, Width width) {

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of a run folder.
  *
- * @param name the run's name
  * @param config the effective configuration as HOCON; empty if there is none
  * @param summary null if the run has not ended properly
  * @param metrics in the order in which they were written; see {@link MetricsDigest}

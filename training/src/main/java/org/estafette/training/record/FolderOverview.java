@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * @param strategy a short name; null if the run has not ended
  * @param tokens trained on
  * @param budgetTokens length of the run; null if its configuration cannot be read
- * @param seconds duration
  * @param tokensPerSecond mean throughput; null if it is unknown
  * @param trainLoss in nats; null if there is none
  * @param validationLoss the last one, in nats; null if there is none

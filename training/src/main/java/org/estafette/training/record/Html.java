@@ -43,6 +43,11 @@ final class Html {
     return raw("</tbody></table></div>");
   }
 
+  /** The same for cells of plain text. */
+  Html textTable(List<String> heads, List<List<String>> rows) {
+    return table(heads, rows.stream().map(row -> row.stream().map(Html::escape).toList()).toList());
+  }
+
   /**
    * A link to a file.
    *

@@ -39,7 +39,6 @@ public sealed interface Metric {
   /**
    * The progress of the whole run.
    *
-   * @param seconds since the run began
    * @param tokens trained on by all workers
    * @param localSteps of all workers
    * @param trainLoss moving average of the training loss
@@ -159,15 +158,11 @@ public sealed interface Metric {
    * their highest round and staleness.
    *
    * @param seconds when it was applied or refused
-   * @param worker that trained it
    * @param round number of the worker's round, from 0
    * @param roundSeconds duration of the round, from pull to push
-   * @param steps local steps
-   * @param tokens of the round
    * @param loss mean training loss of the round
    * @param staleness updates of the model since the worker pulled
    * @param weight factor of the update; 0 if it was refused
-   * @param outcome of the push
    * @param reason why it was merged or refused; null if it was accepted
    * @param mix the composition of the average in a run without a server; null with a server
    * @param batchShare the share of a whole batch that each step had; null for a whole one
@@ -304,10 +299,6 @@ public sealed interface Metric {
   /**
    * An event of one worker.
    *
-   * @param seconds when it happened
-   * @param worker concerned
-   * @param kind of the event
-   * @param reason as text
    * @param incarnation of the worker; null if unknown
    * @param stepsLost local steps that were lost or discarded; null if there were none
    * @param machine of a worker that comes or goes; null for other events, and in simulations
@@ -355,7 +346,6 @@ public sealed interface Metric {
   /**
    * A phase of an injected fault: its beginning, an effect or its end.
    *
-   * @param seconds when it happened
    * @param id number of the fault in the run, from 1
    * @param kind its name in fault plans
    * @param worker its first target, "server" or a worker; null if it has none

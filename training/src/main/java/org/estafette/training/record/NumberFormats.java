@@ -15,11 +15,7 @@ public final class NumberFormats {
     if (!Double.isFinite(value)) {
       return "–";
     }
-    double size = Math.abs(value);
-    if (size < 99_999.5) {
-      return Texts.format("%,.0f", value);
-    }
-    return scaled(value);
+    return Math.abs(value) < 99_999.5 ? Texts.format("%,.0f", value) : scaled(value);
   }
 
   /** For example "3 stale, 1 duplicate". */
@@ -39,11 +35,6 @@ public final class NumberFormats {
     }
     int decimals = Math.abs(scaled) < 9.995 ? 2 : Math.abs(scaled) < 99.95 ? 1 : 0;
     return String.format(Locale.ROOT, "%." + decimals + "f %s", scaled, units[unit]);
-  }
-
-  /** Formats an integer like {@link #count(double)}. */
-  public static String count(long value) {
-    return count((double) value);
   }
 
   /** Four decimals (three significant digits from 1000 up), or a dash. */

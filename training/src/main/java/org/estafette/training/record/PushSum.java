@@ -34,19 +34,24 @@ final class PushSum {
 
   private long width = 1;
 
-  PushSum(String worker, Metric.PushStatus outcome, @Nullable String reason, boolean hasAnswers) {
+  /** An empty sum of that worker, for pushes like this one. */
+  PushSum(String worker, Metric.PushRecord like) {
     this.worker = worker;
-    this.outcome = outcome;
-    this.reason = reason;
-    this.hasAnswers = hasAnswers;
+    this.outcome = like.outcome();
+    this.reason = reasonOf(like);
+    this.hasAnswers = like.answers() != null;
   }
 
-  /** Whether such a push belongs here, and a line can still hold the steps. */
-  boolean takes(Metric.PushStatus status, @Nullable String why, boolean withAnswers, int more) {
-    return outcome == status
-        && hasAnswers == withAnswers
-        && Objects.equals(reason, why)
-        && more <= Integer.MAX_VALUE - steps;
+  private static @Nullable String reasonOf(Metric.PushRecord push) {
+    return push.outcome() == Metric.PushStatus.REFUSED ? push.refusal() : null;
+  }
+
+  /** Whether the push belongs here, and a line can still hold the steps. */
+  boolean takes(Metric.PushRecord push) {
+    return outcome == push.outcome()
+        && hasAnswers == (push.answers() != null)
+        && Objects.equals(reason, reasonOf(push))
+        && push.steps() <= Integer.MAX_VALUE - steps;
   }
 
   void add(Metric.PushRecord push) {

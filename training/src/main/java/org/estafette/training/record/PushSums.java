@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Adds up pushes by worker and outcome, in bounded memory. */
 final class PushSums {
@@ -17,26 +16,20 @@ final class PushSums {
   private int count;
 
   void add(Metric.PushRecord push) {
-    String reason = push.outcome() == Metric.PushStatus.REFUSED ? push.refusal() : null;
-    of(push.worker(), push.outcome(), reason, push.answers() != null, push.steps()).add(push);
+    of(push.worker(), push).add(push);
   }
 
-  /** The sum to which such a push belongs. */
-  private PushSum of(
-      String worker,
-      Metric.PushStatus outcome,
-      @Nullable String reason,
-      boolean answers,
-      int steps) {
+  /** The sum of that worker to which the push belongs. */
+  private PushSum of(String worker, Metric.PushRecord push) {
     for (PushSum sum : byWorker.getOrDefault(worker, List.of())) {
-      if (sum.takes(outcome, reason, answers, steps)) {
+      if (sum.takes(push)) {
         return sum;
       }
     }
     if (count >= MAX_SUMS && !worker.equals(OTHERS)) {
-      return of(OTHERS, outcome, reason, answers, steps);
+      return of(OTHERS, push);
     }
-    PushSum sum = new PushSum(worker, outcome, reason, answers);
+    PushSum sum = new PushSum(worker, push);
     byWorker.computeIfAbsent(worker, _ -> new ArrayList<>()).add(sum);
     count++;
     return sum;

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.estafette.algorithm.reward.RewardFigures;
 import org.estafette.notice.Require;
 import org.estafette.notice.Texts;
@@ -38,6 +39,7 @@ public final class Report {
   private final List<FolderContents> runs;
   private final PreviousRun previous;
   private final @Nullable String folder;
+  private final Html page = new Html();
 
   private Report(List<FolderContents> runs, PreviousRun previous, @Nullable String folder) {
     this.runs = runs;
@@ -100,33 +102,35 @@ public final class Report {
   }
 
   private String body() {
-    Html page = new Html();
     page.raw("<header><div class=brand>").raw(resource("logo.svg")).raw("Estafette</div><h1>");
     page.text(title());
     boolean ended = runs.stream().allMatch(Report::isFinished);
     page.raw(ended ? "" : " <span class='badge open'>unfinished</span>").raw("</h1>");
     FolderContents first = runs.getFirst();
-    if (runs.size() == 1) {
+    boolean one = runs.size() == 1;
+    if (one) {
       page.raw("<div class=sub>").raw(subtitle(first.summary())).raw("</div>");
     }
     page.raw("</header><main>");
     page.raw("<noscript>The charts on this page need JavaScript; the tables do not.</noscript>");
-    if (runs.size() == 1) {
+    if (one) {
       new ReportTiles(first).write(page);
     }
     page.raw("<div class=grid>");
-    if (runs.size() > 1) {
-      comparison(page);
+    if (one) {
+      verdict(first);
+      doubts(first);
+      ReportFineTune.write(page, first);
+      results();
+      ReportSamples.write(page, first);
+      ReportAnswers.write(page, first);
+      curves();
+      details(first);
+      files(first.summary());
     } else {
-      verdict(page, first);
-      doubts(page, first);
-    }
-    charts(page);
-    if (runs.size() == 1) {
-      details(page, first);
-      if (folder != null) {
-        files(page, first.summary(), folder);
-      }
+      comparison();
+      results();
+      curves();
     }
     new ReportSettings(runs).write(page);
     page.raw("</div></main><footer>Written by Estafette. Charts by uPlot (MIT). ");
@@ -146,24 +150,19 @@ public final class Report {
       return "The run is in progress or was interrupted: there is no summary yet.";
     }
     MachineInfo machine = summary.machine();
-    return "<b>"
-        + Html.escape(StrategyWords.of(summary.strategy()))
-        + "</b> · "
-        + summary.workers()
-        + (summary.workers() == 1 ? " worker" : " workers")
-        + " · seed "
-        + summary.seed()
-        + " · "
-        + machine.processors()
-        + " processors, "
-        + NumberFormats.gibibytes(machine.memoryBytes())
-        + ", "
-        + Html.escape(machine.os() + " " + machine.architecture())
-        + " · "
-        + Html.escape(summary.jdk());
+    return Texts.format(
+        "<b>%s</b> · %d %s · seed %d · %d processors, %s, %s · %s",
+        Html.escape(StrategyWords.of(summary.strategy())),
+        summary.workers(),
+        summary.workers() == 1 ? "worker" : "workers",
+        summary.seed(),
+        machine.processors(),
+        NumberFormats.gibibytes(machine.memoryBytes()),
+        Html.escape(machine.os() + " " + machine.architecture()),
+        Html.escape(summary.jdk()));
   }
 
-  private static void verdict(Html page, FolderContents run) {
+  private void verdict(FolderContents run) {
     Summary summary = run.summary();
     Verdict verdict = summary == null ? null : summary.verdict();
     // The verdict is optional, and a fine-tune's result has warnings too.
@@ -183,7 +182,7 @@ public final class Report {
     page.raw("</section>");
   }
 
-  private static void doubts(Html page, FolderContents run) {
+  private void doubts(FolderContents run) {
     Summary summary = run.summary();
     if (summary == null || summary.doubts().isEmpty()) {
       return;
@@ -199,122 +198,99 @@ public final class Report {
     page.raw("</section>");
   }
 
-  private void charts(Html page) {
-    if (runs.size() == 1) {
-      ReportFineTune.write(page, runs.getFirst());
-    }
-    boolean measured = runs.stream().anyMatch(run -> run.progress().findAny().isPresent());
+  private void results() {
     if (hasRewards()) {
       chart(
-          page,
           "reward-answers",
           "Reward by answers",
-          "Sampled answers in training, and the likeliest ones to held-out problems.",
-          false);
-      chart(page, "reward-seconds", "Reward by time", "Progress over time.", false);
+          "Sampled answers in training, and the likeliest ones to held-out problems.");
+      chart("reward-seconds", "Reward by time", "Progress over time.");
     }
-    if (runs.stream().flatMap(FolderContents::progress).anyMatch(p -> p.rewards() == null)) {
+    if (points().anyMatch(p -> p.rewards() == null)) {
       String baseline =
           previous.progress().isEmpty() ? "" : " Dashed: the last run, " + previous.name() + ".";
-      chart(page, "loss-tokens", "Loss by tokens", "Data efficiency." + baseline, true);
-      chart(page, "loss-seconds", "Loss by time", "Progress over time.", true);
+      chart("loss-tokens", "Loss by tokens", "Data efficiency." + baseline);
+      chart("loss-seconds", "Loss by time", "Progress over time.");
     }
-    if (runs.size() == 1) {
-      ReportSamples.write(page, runs.getFirst());
-      ReportAnswers.write(page, runs.getFirst());
-    }
+  }
+
+  private void curves() {
     boolean one = runs.size() == 1;
     FolderContents first = runs.getFirst();
     boolean pushed = one && first.pushes().findAny().isPresent();
     page.raw("<div class='curves wide'>");
-    if (measured) {
-      chart(
-          page,
-          "rate",
-          "Throughput",
-          hasRewards()
-              ? "Answers per second of a run with rewards, all workers."
-              : "Tokens per second, all workers.",
-          false);
+    if (points().findAny().isPresent()) {
+      String unit = hasRewards() ? "Answers per second of a run with rewards" : "Tokens per second";
+      chart("rate", "Throughput", unit + ", all workers.");
     }
-    telemetry(page);
+    telemetry();
     if (one && new ReportTiles(first).exchanges() != null) {
       chart(
-          page,
           "consensus",
           "Consensus distance",
-          "Distance of the workers' models from their mean: √ mean ‖x̄ − xᵢ‖².",
-          false);
+          "Distance of the workers' models from their mean: √ mean ‖x̄ − xᵢ‖².");
     } else if (pushed) {
       chart(
-          page,
           "staleness",
           "Staleness",
-          "Updates of the model between a worker's pull and its applied push.",
-          false);
+          "Updates of the model between a worker's pull and its applied push.");
     }
     page.raw("</div>");
     if (pushed) {
-      chart(page, "timeline", "Rounds and pushes", timelineText(first), false);
+      chart("timeline", "Rounds and pushes", timelineText(first));
     }
   }
 
-  private boolean hasRewards() {
-    return runs.stream().flatMap(FolderContents::progress).anyMatch(p -> p.rewards() != null);
+  private Stream<Metric.ProgressPoint> points() {
+    return runs.stream().flatMap(FolderContents::progress);
   }
 
-  private void telemetry(Html page) {
+  private boolean hasRewards() {
+    return points().anyMatch(p -> p.rewards() != null);
+  }
+
+  private void telemetry() {
     telemetryChart(
-        page, "learning-rate", "Learning rate", "Mean over the workers.", Telemetry::learningRate);
+        "learning-rate", "Learning rate", "Mean over the workers.", Telemetry::learningRate);
     telemetryChart(
-        page,
         "gradient-norm",
         "Gradient norm",
         "Before clipping, in the last step of a round.",
         Telemetry::gradientNorm);
-    for (String name : ReportData.figureNames(runs.stream().flatMap(FolderContents::progress))) {
+    for (String name : ReportData.figureNames(points())) {
       if (!hasRewards()) {
-        chart(page, "figure:" + name, name, "Mean over the workers.", false);
+        chart("figure:" + name, name, "Mean over the workers.");
       } else if (!name.equals(RewardFigures.REWARD)) {
         RewardText.Figure figure = RewardText.figure(name, Double.NaN);
-        chart(page, "figure:" + name, figure.title(), "The " + figure.meaning() + ".", false);
+        chart("figure:" + name, figure.title(), "The " + figure.meaning() + ".");
       }
     }
     telemetryChart(
-        page, "memory", "Memory", "GiB of main memory, all processes.", Telemetry::memoryBytes);
+        "memory", "Memory", "GiB of main memory, all processes.", Telemetry::memoryBytes);
     telemetryChart(
-        page, "processors", "Processors", "Cores in use, all processes.", Telemetry::processors);
+        "processors", "Processors", "Cores in use, all processes.", Telemetry::processors);
     telemetryChart(
-        page,
         "gpu-memory",
         "GPU memory",
         "GiB in use on the run's GPUs, by any program.",
         Telemetry::gpuMemoryBytes);
-    telemetryChart(
-        page, "gpu-busy", "GPU load", "Mean utilization in percent.", Telemetry::gpuBusy);
+    telemetryChart("gpu-busy", "GPU load", "Mean utilization in percent.", Telemetry::gpuBusy);
   }
 
   private void telemetryChart(
-      Html page,
-      String kind,
-      String title,
-      String text,
-      Function<Telemetry, @Nullable Number> value) {
-    if (runs.stream()
-        .flatMap(FolderContents::progress)
-        .map(Metric.ProgressPoint::telemetry)
-        .anyMatch(t -> t != null && value.apply(t) != null)) {
-      chart(page, kind, title, text, false);
+      String kind, String title, String text, Function<Telemetry, @Nullable Number> value) {
+    if (points().anyMatch(p -> p.telemetry() != null && value.apply(p.telemetry()) != null)) {
+      chart(kind, title, text);
     }
   }
 
-  private static void chart(Html page, String kind, String title, String text, boolean logarithm) {
+  private void chart(String kind, String title, String text) {
     String size = kind.equals("timeline") ? "wide" : "";
     page.raw("<section class='card " + size + "'><div class=head><div><h2>")
         .text(title)
         .raw("</h2><p>");
     page.text(text).raw("</p></div>");
-    if (logarithm) {
+    if (kind.startsWith("loss-")) {
       page.raw("<button type=button data-log=" + kind + " aria-pressed=false>log</button>");
     }
     page.raw("</div><div class=chart data-chart=" + kind + "></div>");
@@ -347,7 +323,7 @@ public final class Report {
     return text;
   }
 
-  private static void details(Html page, FolderContents run) {
+  private void details(FolderContents run) {
     ReportWorkers.shares(page, run);
     String unit = ReportWorkers.unit(run);
     Map<String, ReportWorkers> statistics = ReportWorkers.of(run);
@@ -365,9 +341,8 @@ public final class Report {
     rows.add(outcome("merged", "", pushes.merged(), pushes.total()));
     pushes.refused().forEach((r, n) -> rows.add(outcome("refused", r, n, pushes.total())));
     page.table(List.of("outcome", "reason", "#pushes", "#share"), rows).raw("</section>");
-    new ReportFaults(run).write(page);
-    List<List<String>> events =
-        run.metrics().stream().map(Report::event).flatMap(List::stream).toList();
+    ReportFaults.write(page, run);
+    List<List<String>> events = run.metrics().stream().flatMap(Report::event).toList();
     int omitted = Math.max(0, events.size() - MAX_EVENTS);
     page.raw(
         "<section class='card tall'><h2>Events</h2><p>What happened to workers and to the run.");
@@ -382,13 +357,15 @@ public final class Report {
     if (events.isEmpty()) {
       page.raw("<span class=none>none recorded</span></section>");
     } else {
-      page.table(
-              List.of("#time", "worker", "event", "reason"), events.subList(omitted, events.size()))
-          .raw("</section>");
+      List<String> heads = List.of("#time", "worker", "event", "reason");
+      page.textTable(heads, events.subList(omitted, events.size())).raw("</section>");
     }
   }
 
-  private static void files(Html page, @Nullable Summary summary, String folder) {
+  private void files(@Nullable Summary summary) {
+    if (folder == null) {
+      return;
+    }
     page.raw("<section class=card><h2>Files</h2><p>In the run folder.</p>");
     List<List<String>> rows = new ArrayList<>();
     if (summary != null && summary.checkpoint() != null) {
@@ -401,21 +378,15 @@ public final class Report {
   }
 
   /** One row; none for a successful checkpoint. */
-  private static List<List<String>> event(Metric metric) {
+  private static Stream<List<String>> event(Metric metric) {
+    String time = NumberFormats.duration(metric.seconds());
     return switch (metric) {
-      case Metric.WorkerEvent e -> List.of(row(e, e.worker(), e.kind().json(), e.reason()));
+      case Metric.WorkerEvent e ->
+          Stream.of(List.of(time, e.worker(), e.kind().json(), e.reason()));
       case Metric.RunEvent e when e.kind() != Metric.RunKind.CHECKPOINT ->
-          List.of(row(e, "the run", e.kind().json(), e.text()));
-      default -> List.of();
+          Stream.of(List.of(time, "the run", e.kind().json(), e.text()));
+      default -> Stream.empty();
     };
-  }
-
-  private static List<String> row(Metric at, String subject, String kind, String reason) {
-    return List.of(
-        NumberFormats.duration(at.seconds()),
-        Html.escape(subject),
-        Html.escape(kind),
-        Html.escape(reason));
   }
 
   private static List<String> outcome(String outcome, String reason, long count, long total) {
@@ -423,13 +394,14 @@ public final class Report {
     return List.of(outcome, Html.escape(reason), NumberFormats.count(count), share);
   }
 
-  private void comparison(Html page) {
+  private void comparison() {
+    List<String> heads = List.copyOf(new ReportTiles(runs.getFirst()).comparisonRow(0).keySet());
     List<List<String>> rows = new ArrayList<>();
     for (int i = 0; i < runs.size(); i++) {
-      rows.add(new ReportTiles(runs.get(i)).comparisonRow(i));
+      rows.add(List.copyOf(new ReportTiles(runs.get(i)).comparisonRow(i).values()));
     }
     page.raw("<section class='card wide nowrap'><h2>Results</h2><p>A row for each run.</p>");
-    page.table(ReportTiles.comparisonHeads(), rows).raw("</section>");
+    page.table(heads, rows).raw("</section>");
   }
 
   /** Runs with the same name, from different folders, are numbered. */

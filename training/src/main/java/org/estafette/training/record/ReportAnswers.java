@@ -32,13 +32,10 @@ final class ReportAnswers {
 
   private static void table(Html page, RewardProgress at) {
     page.raw("<p>After ").text(NumberFormats.count(at.answers())).raw(" answers.</p>");
-    page.table(
+    page.textTable(
         List.of("problem", "expected", "answer", "#reward"),
         at.samples().stream()
-            .map(a ->
-                Stream.of(a.question(), a.expected(), a.answer(), RewardText.mark(a))
-                    .map(Html::escape)
-                    .toList())
+            .map(a -> List.of(a.question(), a.expected(), a.answer(), RewardText.mark(a)))
             .toList());
   }
 }

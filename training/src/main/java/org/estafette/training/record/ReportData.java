@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The data for the report's charts, in columns, downsampled to keep the page small.
  *
- * @param runs curves of every run
  * @param workers names of the timeline's lanes
  * @param pushes bars of the timeline: lane, begin, end, staleness, outcome (0 accepted, 1 merged, 2
  *     refused), round, steps, loss, reason
@@ -105,7 +104,8 @@ record ReportData(
 
   /** One run with its timeline and the previous run as a baseline, or the curves of several. */
   static ReportData of(List<FolderContents> runs, PreviousRun previous) {
-    List<Curves> curves = runs.stream().map(ReportData::curves).toList();
+    List<Curves> curves =
+        runs.stream().map(run -> curves(run.name(), run.progress().toList())).toList();
     if (runs.size() != 1) {
       return new ReportData(curves, List.of(), List.of(), List.of(), List.of(), null);
     }
@@ -138,16 +138,8 @@ record ReportData(
 
   private static Map<String, Integer> lanes(FolderContents run) {
     Map<String, Integer> lanes = new LinkedHashMap<>();
-    for (String worker : workers(run)) {
-      if (lanes.size() < MAX_LANES) {
-        lanes.put(worker, lanes.size());
-      }
-    }
+    workers(run).stream().limit(MAX_LANES).forEach(worker -> lanes.put(worker, lanes.size()));
     return lanes;
-  }
-
-  private static Curves curves(FolderContents run) {
-    return curves(run.name(), run.progress().toList());
   }
 
   private static Curves curves(String name, List<Metric.ProgressPoint> all) {
@@ -211,7 +203,11 @@ record ReportData(
   }
 
   private static List<Double> seconds(List<Metric.ProgressPoint> points) {
-    return points.stream().map(p -> Math.round(p.seconds() * 1e3) / 1e3).toList();
+    return points.stream().map(ReportData::time).toList();
+  }
+
+  private static double time(Metric line) {
+    return Math.round(line.seconds() * 1e3) / 1e3;
   }
 
   /** The names of the figures that these points have; a resumed run may have had more than fit. */
@@ -284,24 +280,15 @@ record ReportData(
   }
 
   private static List<List<Object>> events(FolderContents run, Map<String, Integer> lanes) {
-    Stream<List<Object>> workers =
-        run.events()
-            .map(event ->
-                List.of(
-                    lanes.getOrDefault(event.worker(), -1),
-                    Math.round(event.seconds() * 1e3) / 1e3,
-                    event.kind().json(),
-                    event.reason()));
-    Stream<List<Object>> faults =
-        run.faults()
-            .filter(fault -> fault.phase().equals("began"))
-            .map(fault ->
-                List.of(
-                    fault.worker() == null ? -1 : lanes.getOrDefault(fault.worker(), -1),
-                    Math.round(fault.seconds() * 1e3) / 1e3,
-                    "fault",
-                    fault.reason()));
-    return Stream.concat(workers, faults).toList();
+    List<List<Object>> marks = new ArrayList<>();
+    for (Metric.WorkerEvent e : run.events().toList()) {
+      marks.add(List.of(lanes.getOrDefault(e.worker(), -1), time(e), e.kind().json(), e.reason()));
+    }
+    for (Metric.FaultRecord f : run.faults().filter(f -> f.phase().equals("began")).toList()) {
+      int lane = f.worker() == null ? -1 : lanes.getOrDefault(f.worker(), -1);
+      marks.add(List.of(lane, time(f), "fault", f.reason()));
+    }
+    return marks;
   }
 
   private static List<Bin> staleness(FolderContents run) {
@@ -344,9 +331,8 @@ record ReportData(
 
   /** Rounds to six digits, which is enough for a chart. NaN and infinity become null. */
   private static @Nullable Double number(double value) {
-    if (Double.isNaN(value) || Double.isInfinite(value)) {
-      return null;
-    }
-    return new BigDecimal(value).round(new MathContext(6)).doubleValue();
+    return Double.isFinite(value)
+        ? (Double) new BigDecimal(value, new MathContext(6)).doubleValue()
+        : null;
   }
 }

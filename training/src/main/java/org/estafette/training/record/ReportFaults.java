@@ -9,16 +9,12 @@ import java.util.Map;
 final class ReportFaults {
   private static final int MAX_ROWS = 500;
 
-  private final List<List<Metric.FaultRecord>> faults;
-
-  ReportFaults(FolderContents run) {
-    Map<Long, List<Metric.FaultRecord>> byId = new LinkedHashMap<>();
-    run.faults().forEach(f -> byId.computeIfAbsent(f.id(), id -> new ArrayList<>()).add(f));
-    this.faults = List.copyOf(byId.values());
-  }
+  private ReportFaults() {}
 
   /** Writes the table; nothing if there were no faults. */
-  void write(Html page) {
+  static void write(Html page, FolderContents run) {
+    Map<Long, List<Metric.FaultRecord>> faults = new LinkedHashMap<>();
+    run.faults().forEach(f -> faults.computeIfAbsent(f.id(), id -> new ArrayList<>()).add(f));
     if (faults.isEmpty()) {
       return;
     }
@@ -30,7 +26,7 @@ final class ReportFaults {
     page.raw("</p>");
     page.table(
             List.of("#began", "kind", "what", "#duration", "outcome"),
-            faults.subList(omitted, faults.size()).stream().map(ReportFaults::row).toList())
+            faults.values().stream().skip(omitted).map(ReportFaults::row).toList())
         .raw("</section>");
   }
 

@@ -11,12 +11,8 @@ final class ReportSamples {
   private ReportSamples() {}
 
   static void write(Html page, FolderContents run) {
-    List<Metric.ProgressPoint> all = new ArrayList<>();
-    for (Metric.ProgressPoint point : run.progress().toList()) {
-      if (point.sample() != null && (point.question() != null || !point.sample().isBlank())) {
-        all.add(point);
-      }
-    }
+    List<Metric.ProgressPoint> all = new ArrayList<>(run.progress().toList());
+    all.removeIf(p -> p.sample() == null || (p.question() == null && p.sample().isBlank()));
     if (all.isEmpty()) {
       return;
     }

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,13 +53,10 @@ record ReportSettings(List<FolderContents> runs) {
     }
     page.raw("Settings that differ from their defaults.</p>");
     List<List<String>> rows = new ArrayList<>();
-    for (boolean chosen : new boolean[] {false, true}) {
-      for (ChangedSetting s : changed) {
-        if (s.chosen() == chosen) {
-          String by = chosen ? " <span class=none>chosen for this run</span>" : "";
-          rows.add(List.of(Html.code(s.key()), value(s.value()) + by, value(s.defaultValue())));
-        }
-      }
+    for (ChangedSetting s :
+        changed.stream().sorted(Comparator.comparing(ChangedSetting::chosen)).toList()) {
+      String by = s.chosen() ? " <span class=none>chosen for this run</span>" : "";
+      rows.add(List.of(Html.code(s.key()), value(s.value()) + by, value(s.defaultValue())));
     }
     page.table(List.of("key", "value", "default"), rows);
   }

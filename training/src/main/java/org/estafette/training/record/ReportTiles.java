@@ -1,9 +1,16 @@
 package org.estafette.training.record;
 
-import java.util.List;
+import static org.estafette.training.record.NumberFormats.count;
+import static org.estafette.training.record.NumberFormats.duration;
+import static org.estafette.training.record.NumberFormats.loss;
+import static org.estafette.training.record.NumberFormats.percent;
+
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.SequencedMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.notice.Texts;
 import org.estafette.training.config.ChangedSetting;
@@ -47,7 +54,7 @@ final class ReportTiles {
       neighbours(page, exchanges);
     }
     if (summary != null && (rewards() == null || summary.workerRestarts() > 0)) {
-      tile(page, "Restarts", NumberFormats.count(summary.workerRestarts()), "workers replaced");
+      tile(page, "Restarts", count(summary.workerRestarts()), "workers replaced");
     }
     Extras.lines(Place.TILES, summary == null ? Map.of() : summary.extras())
         .forEach(line -> tile(page, line.label(), line.text(), line.hint()));
@@ -57,20 +64,14 @@ final class ReportTiles {
 
   private void losses(Html page) {
     OptionalDouble best = bestValidation();
-    tile(
-        page,
-        "'tile main'",
-        "Validation loss",
-        NumberFormats.loss(validation()),
-        best.isPresent()
-            ? age() + "best " + NumberFormats.loss(best.getAsDouble())
-            : "not measured");
+    String hint = best.isPresent() ? age() + "best " + loss(best.getAsDouble()) : "not measured";
+    tile(page, "'tile main'", "Validation loss", loss(validation()), hint);
     if (accuracy() != null) {
-      tile(page, "Validation accuracy", NumberFormats.percent(accuracy()), "classified correctly");
+      tile(page, "Validation accuracy", percent(accuracy()), "classified correctly");
     }
-    tile(page, "Training loss", NumberFormats.loss(training()), "mean of the last rounds");
-    tile(page, "Tokens", NumberFormats.count(tokens()), "in " + NumberFormats.duration(seconds()));
-    tile(page, "Tokens/s", NumberFormats.count(rate()), "all workers, whole run");
+    tile(page, "Training loss", loss(training()), "mean of the last rounds");
+    tile(page, "Tokens", count(tokens()), "in " + duration(seconds()));
+    tile(page, "Tokens/s", count(rate()), "all workers, whole run");
   }
 
   /** Says which model was validated last, unless it is the run's last one. */
@@ -86,23 +87,15 @@ final class ReportTiles {
     }
     return validated == 0
         ? "before training; "
-        : "after " + NumberFormats.percent((double) validated / tokens()) + " of the training; ";
+        : "after " + percent((double) validated / tokens()) + " of the training; ";
   }
 
   private void answers(Html page, FineTuneResult.Rewards rewards) {
     TaskScore score = heldOut();
-    tile(
-        page,
-        "'tile main'",
-        "Held-out score",
-        RewardText.score(score),
-        score == null ? "not measured" : age() + "on " + score.answers() + " problems");
+    String hint = score == null ? "not measured" : age() + "on " + score.answers() + " problems";
+    tile(page, "'tile main'", "Held-out score", RewardText.score(score), hint);
     RewardText.of(rewards.figures()).forEach(f -> tile(page, f.title(), f.value(), f.meaning()));
-    tile(
-        page,
-        "Answers",
-        NumberFormats.count(rewards.answers()),
-        "in " + NumberFormats.duration(seconds()));
+    tile(page, "Answers", count(rewards.answers()), "in " + duration(seconds()));
   }
 
   /** Null unless the run learns from rewards. */
@@ -128,45 +121,22 @@ final class ReportTiles {
 
   private void server(Html page) {
     Pushes pushes = pushes();
-    tile(
-        page,
-        "Pushes applied",
-        NumberFormats.count(pushes.accepted() + pushes.merged()),
-        NumberFormats.count(pushes.merged())
-            + " merged, "
-            + NumberFormats.count(pushes.refusals())
-            + " refused");
-    tile(
-        page,
-        "Staleness",
-        Texts.format("%.2f", staleness().mean()),
-        "mean; max " + staleness().max());
+    String others = count(pushes.merged()) + " merged, " + count(pushes.refusals()) + " refused";
+    tile(page, "Pushes applied", count(pushes.accepted() + pushes.merged()), others);
+    String mean = Texts.format("%.2f", staleness().mean());
+    tile(page, "Staleness", mean, "mean; max " + staleness().max());
     gain().ifPresent(gain -> tile(page, "Gain G", gain, "K·w·lr/(1−β)"));
   }
 
   private void neighbours(Html page, Exchanges e) {
-    tile(
-        page,
-        "Consensus distance",
-        e.consensus() == null ? "–" : Texts.format("%.3g", e.consensus()),
-        "√ mean ‖x̄ − xᵢ‖²");
-    tile(
-        page,
-        "Rounds",
-        NumberFormats.count(pushes().accepted()),
-        NumberFormats.count(e.fresh())
-            + " messages fresh, "
-            + NumberFormats.count(e.held())
-            + " held");
-    tile(
-        page,
-        "Not used",
-        NumberFormats.count(e.superseded() + pushes().refusals()),
-        NumberFormats.count(e.superseded())
-            + " superseded, "
-            + NumberFormats.count(pushes().refusals())
-            + " refused");
-    tile(page, "Repairs", NumberFormats.count(e.repairs()), "graph epoch " + e.generation());
+    String distance = e.consensus() == null ? "–" : Texts.format("%.3g", e.consensus());
+    tile(page, "Consensus distance", distance, "√ mean ‖x̄ − xᵢ‖²");
+    String used = count(e.fresh()) + " messages fresh, " + count(e.held()) + " held";
+    tile(page, "Rounds", count(pushes().accepted()), used);
+    String unused =
+        count(e.superseded()) + " superseded, " + count(pushes().refusals()) + " refused";
+    tile(page, "Not used", count(e.superseded() + pushes().refusals()), unused);
+    tile(page, "Repairs", count(e.repairs()), "graph epoch " + e.generation());
   }
 
   /** Null for a run with a server. */
@@ -174,43 +144,29 @@ final class ReportTiles {
     return summary != null ? summary.exchanges() : last != null ? last.exchanges() : null;
   }
 
-  static List<String> comparisonHeads() {
-    return List.of(
-        "run",
-        "strategy",
-        "#workers",
-        "#H",
-        "#validation loss",
-        "#accuracy or score",
-        "#training loss",
-        "#tokens",
-        "#time",
-        "#tokens/s",
-        "#applied",
-        "#refused",
-        "#staleness",
-        "#G");
-  }
-
-  List<String> comparisonRow(int series) {
+  /** The run's cells in a comparison, by the heads of their columns. */
+  SequencedMap<String, String> comparisonRow(int series) {
     Pushes pushes = pushes();
-    return List.of(
-        "<span class=dot data-series=" + series + "></span>" + Html.escape(run.name()),
-        summary == null ? "–" : Html.escape(StrategyWords.of(summary.strategy())),
-        summary != null
-            ? NumberFormats.count(summary.workers())
-            : last != null ? NumberFormats.count(last.workers()) : "–",
-        summary == null ? "–" : NumberFormats.count(summary.localSteps()),
-        NumberFormats.loss(validation()),
-        rewards() == null ? NumberFormats.percent(accuracy()) : RewardText.score(heldOut()),
-        NumberFormats.loss(training()),
-        NumberFormats.count(tokens()),
-        NumberFormats.duration(seconds()),
-        NumberFormats.count(rate()),
-        NumberFormats.count(pushes.accepted() + pushes.merged()),
-        NumberFormats.count(pushes.refusals()),
-        Texts.format("%.2f / %d", staleness().mean(), staleness().max()),
-        gain().orElse("–"));
+    double workers =
+        summary != null ? summary.workers() : last != null ? last.workers() : Double.NaN;
+    SequencedMap<String, String> row = new LinkedHashMap<>();
+    row.put("run", "<span class=dot data-series=" + series + "></span>" + Html.escape(run.name()));
+    row.put("strategy", summary == null ? "–" : Html.escape(StrategyWords.of(summary.strategy())));
+    row.put("#workers", count(workers));
+    row.put("#H", summary == null ? "–" : count(summary.localSteps()));
+    row.put("#validation loss", loss(validation()));
+    row.put(
+        "#accuracy or score",
+        rewards() == null ? percent(accuracy()) : RewardText.score(heldOut()));
+    row.put("#training loss", loss(training()));
+    row.put("#tokens", count(tokens()));
+    row.put("#time", duration(seconds()));
+    row.put("#tokens/s", count(rate()));
+    row.put("#applied", count(pushes.accepted() + pushes.merged()));
+    row.put("#refused", count(pushes.refusals()));
+    row.put("#staleness", Texts.format("%.2f / %d", staleness().mean(), staleness().max()));
+    row.put("#G", gain().orElse("–"));
+    return row;
   }
 
   Pushes pushes() {
@@ -222,23 +178,18 @@ final class ReportTiles {
   }
 
   @Nullable Double validation() {
-    if (summary != null && summary.validationLoss() != null) {
-      return summary.validationLoss();
-    }
-    return run.progress()
-        .map(Metric.ProgressPoint::validationLoss)
-        .filter(v -> v != null)
-        .reduce((a, b) -> b)
-        .orElse(null);
+    Double atEnd = summary == null ? null : summary.validationLoss();
+    return atEnd != null ? atEnd : newest(Metric.ProgressPoint::validationLoss);
   }
 
   @Nullable Double accuracy() {
-    if (summary != null && summary.validationAccuracy() != null) {
-      return summary.validationAccuracy();
-    }
+    Double atEnd = summary == null ? null : summary.validationAccuracy();
+    return atEnd != null ? atEnd : newest(Metric.ProgressPoint::validationAccuracy);
+  }
+
+  private @Nullable Double newest(Function<Metric.ProgressPoint, @Nullable Double> figure) {
     return run.progress()
-        .map(Metric.ProgressPoint::validationAccuracy)
-        .filter(v -> v != null)
+        .flatMap(p -> Stream.ofNullable(figure.apply(p)))
         .reduce((a, b) -> b)
         .orElse(null);
   }

@@ -119,12 +119,11 @@ final class ReportWorkers {
   /** Writes the table of the workers' machines, if the run has recorded any. */
   static void machines(Html page, FolderContents run) {
     Map<String, WorkerMachine> machines = new TreeMap<>(NaturalOrder.INSTANCE);
-    run.events()
-        .forEach(e -> {
-          if (e.machine() != null) {
-            machines.put(e.worker(), e.machine());
-          }
-        });
+    for (Metric.WorkerEvent e : run.events().toList()) {
+      if (e.machine() != null) {
+        machines.put(e.worker(), e.machine());
+      }
+    }
     if (machines.isEmpty()) {
       return;
     }
@@ -132,17 +131,14 @@ final class ReportWorkers {
     Map<String, WorkerLink> links =
         summary == null || summary.links() == null ? Map.of() : summary.links();
     List<List<String>> rows = new ArrayList<>();
-    machines.forEach((worker, machine) ->
-        rows.add(
-            MachineColumns.row(worker, machine, links.get(worker)).stream()
-                .map(Html::escape)
-                .toList()));
+    machines.forEach(
+        (worker, machine) -> rows.add(MachineColumns.row(worker, machine, links.get(worker))));
     List<String> heads = new ArrayList<>(MachineColumns.HEADS);
     heads.subList(MachineColumns.TEXTS, heads.size()).replaceAll(head -> "#" + head);
     page.raw(
         "<section class='card wide nowrap'><h2>Machines</h2><p>As the workers describe them. ");
     page.raw("Bytes are those of tensors, since the run was last started.</p>");
-    page.table(heads, rows).raw("</section>");
+    page.textTable(heads, rows).raw("</section>");
   }
 
   private void add(Metric.PushRecord push, long answersPerStep) {

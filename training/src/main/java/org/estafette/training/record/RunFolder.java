@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.apache.commons.io.file.PathUtils;
+import org.apache.commons.io.function.IOConsumer;
 import org.estafette.format.data.corpus.DataPaths;
 import org.estafette.platform.OwnerOnly;
 import org.estafette.platform.Platform;
@@ -57,7 +58,6 @@ public record RunFolder(Path path) {
    * @param runs created if it does not exist
    * @param name characters other than letters, digits, dots, dashes and underscores are replaced by
    *     dashes
-   * @param began when the run began
    * @throws IOException if the folder cannot be created
    */
   public static RunFolder create(Path runs, String name, LocalDateTime began) throws IOException {
@@ -173,15 +173,10 @@ public record RunFolder(Path path) {
     replace(file, temporary -> Files.writeString(temporary, content));
   }
 
-  @FunctionalInterface
-  public interface Content {
-    void writeTo(Path file) throws IOException;
-  }
-
   /** The same for content that is too large for a string. */
-  public static void replace(Path file, Content content) throws IOException {
+  public static void replace(Path file, IOConsumer<Path> content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".part");
-    content.writeTo(temporary);
+    content.accept(temporary);
     try {
       Platform.current().files().replace(temporary, file);
     } catch (AtomicMoveNotSupportedException e) {

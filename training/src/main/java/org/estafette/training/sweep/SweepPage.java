@@ -1,5 +1,9 @@
 package org.estafette.training.sweep;
 
+import static org.estafette.training.record.ChartPage.Width.FULL;
+import static org.estafette.training.record.ChartPage.Width.HALF;
+import static org.estafette.training.record.ChartPage.Width.SCROLLING;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,50 +22,37 @@ final class SweepPage {
   static String html(Path folder, SweepPlan plan, Standings standings) {
     ChartPage page = begin(folder, "Random search", plan);
     List<KeyRange> ranges = plan.space().ranges();
-    standings
-        .best()
-        .ifPresent(best -> {
-          Standings.Figures figures = standings.tunability().orElseThrow();
-          page.table(
-              "Best trial",
-              "Trial " + best.number() + ". `best.conf` has its whole configuration.",
-              List.of("key", "value", "range"),
-              ranges.stream()
-                  .map(r -> List.of(r.key(), best.values().getOrDefault(r.key(), ""), r.describe()))
-                  .toList(),
-              ChartPage.Width.HALF);
-          tunability(page, plan.metric(), figures);
-          page.chart(
-              "Expected best after k trials",
-              "What a smaller search would find. A trial without a result counts as the worst.",
-              expectedBest(standings, figures),
-              ChartPage.Width.HALF);
-          for (KeyRange range : ranges) {
-            page.chart(
-                range.key(),
-                range.describe(),
-                scores(standings, range, best),
-                ChartPage.Width.HALF);
-          }
-        });
+    Trial best = standings.best().orElse(null);
+    if (best != null) {
+      Standings.Figures figures = standings.tunability().orElseThrow();
+      page.table(
+          "Best trial",
+          "Trial " + best.number() + ". `best.conf` has its whole configuration.",
+          List.of("key", "value", "range"),
+          ranges.stream()
+              .map(r -> List.of(r.key(), best.values().getOrDefault(r.key(), ""), r.describe()))
+              .toList(),
+          HALF);
+      tunability(page, plan.metric(), figures);
+      page.chart(
+          "Expected best after k trials",
+          "What a smaller search would find. A trial without a result counts as the worst.",
+          expectedBest(standings, figures),
+          HALF);
+      for (KeyRange range : ranges) {
+        page.chart(range.key(), range.describe(), scores(standings, range, best), HALF);
+      }
+    }
     trials(page, standings);
     return page.html();
   }
 
   static String html(SweepReport report, Comparison comparison) {
     ChartPage page = begin(report.folder().path(), "Experiment", report.plan());
-    List<List<String>> table = comparison.table(false);
-    page.table(
-        "Variants",
-        comparison.describe(),
-        table.getFirst(),
-        table.subList(1, table.size()),
-        ChartPage.Width.SCROLLING);
+    table(page, "Variants", comparison.describe(), comparison.table(false), SCROLLING);
+    Curves curves = new Curves(report.folder());
     for (String axis : Curves.AXES) {
-      page.image(
-          "Against " + axis,
-          caption(comparison),
-          new Curves(report.folder()).chart(comparison, axis));
+      page.image("Against " + axis, caption(comparison), curves.chart(comparison, axis));
     }
     trials(page, report.standings());
     return page.html();
@@ -89,7 +80,7 @@ final class SweepPage {
             List.of("early", Standings.number(figures.early()), "small budgets most"),
             List.of("late", Standings.number(figures.late()), "large budgets most"),
             List.of("peak", Standings.number(figures.peak()), "only the whole budget")),
-        ChartPage.Width.HALF);
+        HALF);
   }
 
   private static Chart expectedBest(Standings standings, Standings.Figures figures) {
@@ -178,11 +169,11 @@ final class SweepPage {
     for (int i = 0; i < table.size(); i++) {
       table.get(i).add(i == 0 ? "note" : ranked.get(i - 1).note());
     }
-    page.table(
-        "Trials",
-        "The best first. `trials.csv` has all digits.",
-        table.getFirst(),
-        table.subList(1, table.size()),
-        ChartPage.Width.FULL);
+    table(page, "Trials", "The best first. `trials.csv` has all digits.", table, FULL);
+  }
+
+  private static void table(
+      ChartPage page, String name, String about, List<List<String>> table, ChartPage.Width width) {
+    page.table(name, about, table.getFirst(), table.subList(1, table.size()), width);
   }
 }

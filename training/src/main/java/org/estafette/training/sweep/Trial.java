@@ -73,30 +73,15 @@ public record Trial(
   /** A trial without a result. */
   public static Trial without(
       int number, Map<String, String> values, State state, double realSeconds, String why) {
-    return new Trial(
-        number,
-        values,
-        state,
-        null,
-        null,
-        null,
-        null,
-        realSeconds,
-        PlainText.line(why, PlainText.REASON));
+    String note = PlainText.line(why, PlainText.REASON);
+    return new Trial(number, values, state, null, null, null, null, realSeconds, note);
   }
 
   /** A later trial with the same values, which need not run. */
   public Trial repeatedAs(int later) {
+    String why = "as trial " + number;
     return new Trial(
-        later,
-        values,
-        state,
-        validationLoss,
-        validationAccuracy,
-        score,
-        seconds,
-        0,
-        "as trial " + number);
+        later, values, state, validationLoss, validationAccuracy, score, seconds, 0, why);
   }
 
   private static @Nullable Double scoreOf(Summary run) {

@@ -61,8 +61,8 @@ class ReportTest {
     FolderContents crowd = new FolderContents("crowd", config, RUN.summary(), RUN.metrics(), 0);
     assertThat(Report.html(List.of(RUN))).contains("Gain G");
     assertThat(Report.html(List.of(crowd))).doesNotContain("Gain G");
-    assertThat(new ReportTiles(RUN).comparisonRow(0).getLast()).matches("[0-9.]+");
-    assertThat(new ReportTiles(crowd).comparisonRow(0).getLast()).isEqualTo("–");
+    assertThat(new ReportTiles(RUN).comparisonRow(0).get("#G")).matches("[0-9.]+");
+    assertThat(new ReportTiles(crowd).comparisonRow(0).get("#G")).isEqualTo("–");
   }
 
   @Test

@@ -5,7 +5,6 @@ package org.estafette.training.record.summary;
  * and its application.
  *
  * @param mean over all applied pushes; 0 if there are none
- * @param max largest
  */
 public record Staleness(double mean, long max) {
   public static final Staleness NONE = new Staleness(0, 0);

@@ -181,25 +181,24 @@ public record Trend(
     if (best != null && recommended() == Verdict.Recommended.BEST) {
       boolean diverged = above(loss, before == null ? best.loss() : before, 2, 0.5);
       boolean overfitted = start == Start.PRETRAINED && cause.isEmpty() && !diverged;
-      return (belowStart() ? FindingKind.WORSE_THAN_START : FindingKind.WORSE_THAN_BEST)
-          .of(
-              Texts.format(
-                  "The model has %s%s: its validation loss was %.3f after %,d tokens and then rose"
-                      + " to %.3f%s. Use the best checkpoint instead of the last.%s",
-                  overfitted ? "overfitted" : diverged ? "diverged" : "become worse",
-                  cause,
-                  best.loss(),
-                  best.tokens(),
-                  loss,
-                  belowStart()
-                      ? Texts.format(", which is worse than the %.3f at the start", before)
-                      : "",
-                  !cause.isEmpty()
-                      ? ""
-                      : diverged
-                          ? " Next time, lower --lr."
-                          : " Next time, train for fewer epochs, on more data, or with a lower"
-                              + " --lr."));
+      FindingKind kind = belowStart() ? FindingKind.WORSE_THAN_START : FindingKind.WORSE_THAN_BEST;
+      String advice =
+          diverged
+              ? " Next time, lower --lr."
+              : " Next time, train for fewer epochs, on more data, or with a lower --lr.";
+      return kind.of(
+          Texts.format(
+              "The model has %s%s: its validation loss was %.3f after %,d tokens and then rose"
+                  + " to %.3f%s. Use the best checkpoint instead of the last.%s",
+              overfitted ? "overfitted" : diverged ? "diverged" : "become worse",
+              cause,
+              best.loss(),
+              best.tokens(),
+              loss,
+              belowStart()
+                  ? Texts.format(", which is worse than the %.3f at the start", before)
+                  : "",
+              cause.isEmpty() ? advice : ""));
     }
     if (before == null) {
       return Double.isFinite(loss)
@@ -245,25 +244,22 @@ public record Trend(
   private Verdict.@Nullable Finding ofScore(String cause) {
     TaskScore first = firstScore();
     TaskScore last = latestScore();
+    boolean fell = scoreFell() && !chance.score();
     if (after == null && best != null && worsened()) {
-      return (scoreFell() && !chance.score()
-              ? FindingKind.WORSE_THAN_START
-              : FindingKind.WORSE_THAN_BEST)
-          .of(
-              Texts.format(
-                  "The model has become worse%s: its held-out score was %s and then fell to %s. Use"
-                      + " the best checkpoint instead of the last. Next time, lower --lr or raise"
-                      + " --batch.",
-                  cause,
-                  TaskScores.shown(best.score(), last),
-                  TaskScores.shown(last, best.score())));
+      FindingKind kind = fell ? FindingKind.WORSE_THAN_START : FindingKind.WORSE_THAN_BEST;
+      return kind.of(
+          Texts.format(
+              "The model has become worse%s: its held-out score was %s and then fell to %s. Use"
+                  + " the best checkpoint instead of the last. Next time, lower --lr or raise"
+                  + " --batch.",
+              cause, TaskScores.shown(best.score(), last), TaskScores.shown(last, best.score())));
     }
     if (first == null || last == null || !(complete || scoreFell())) {
       return null;
     }
     String change =
         " from " + TaskScores.shown(first, last) + " to " + TaskScores.shown(last, first);
-    if (scoreFell() && !chance.score()) {
+    if (fell) {
       return FindingKind.WORSE_THAN_START.of(
           Texts.format(
               "The model is worse than at the start%s: its held-out score has fallen%s.%s Lower"

@@ -10,7 +10,6 @@ import org.estafette.training.text.NaturalOrder;
  * The training loss of each worker.
  *
  * @param worst the worker with the largest loss
- * @param worstLoss its loss
  * @param each moving averages of the training losses, by worker
  */
 public record WorkerLosses(String worst, double worstLoss, Map<String, Double> each) {

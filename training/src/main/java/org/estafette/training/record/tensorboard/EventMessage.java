@@ -47,7 +47,11 @@ final class EventMessage {
   /** Tells that a run starts at this step, which undoes earlier events from that step on. */
   static byte[] start(double wallTime, long step) {
     byte[] session = new EventMessage().varint(1, START).bytes();
-    return new EventMessage().fixed64(1, wallTime).varint(2, step).bytes(7, session).bytes();
+    return event(wallTime, step, 7, session);
+  }
+
+  private static byte[] event(double wallTime, long step, int field, byte[] content) {
+    return new EventMessage().fixed64(1, wallTime).varint(2, step).bytes(field, content).bytes();
   }
 
   /** Scalars of one step, which is at least 0. {@code wallTime} is in seconds since 1970. */
@@ -56,11 +60,7 @@ final class EventMessage {
     values.forEach((tag, value) ->
         summary.bytes(
             1, new EventMessage().bytes(1, utf8(tag)).fixed32(2, value.floatValue()).bytes()));
-    return new EventMessage()
-        .fixed64(1, wallTime)
-        .varint(2, step)
-        .bytes(5, summary.bytes())
-        .bytes();
+    return event(wallTime, step, 5, summary.bytes());
   }
 
   /** A text for the text plugin, with step and time as in {@link #scalars}. */
@@ -71,11 +71,7 @@ final class EventMessage {
         new EventMessage().varint(1, STRINGS).bytes(2, new byte[0]).bytes(8, utf8(markdown));
     EventMessage value =
         new EventMessage().bytes(1, utf8(tag)).bytes(8, scalar.bytes()).bytes(9, metadata.bytes());
-    return new EventMessage()
-        .fixed64(1, wallTime)
-        .varint(2, step)
-        .bytes(5, new EventMessage().bytes(1, value.bytes()).bytes())
-        .bytes();
+    return event(wallTime, step, 5, new EventMessage().bytes(1, value.bytes()).bytes());
   }
 
   private EventMessage fixed64(int field, double value) {

@@ -52,7 +52,6 @@ public final class TensorBoard implements AutoCloseable {
   /**
    * Creates a file, or an object that does nothing.
    *
-   * @param enabled whether to write at all
    * @param clock seconds since 1970
    * @param onFailure called once if writing fails
    * @throws IOException if the file cannot be created
