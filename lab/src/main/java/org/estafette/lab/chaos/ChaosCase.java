@@ -85,8 +85,7 @@ record ChaosCase(
             : new GraceWindow(0.5 * CounterRandom.uniform(key, 4), false),
         CounterRandom.below(key, 5, 2) == 0 ? 0 : 0.3 * CounterRandom.uniform(key, 6),
         1 + 6 * CounterRandom.uniform(key, 7),
-        new RandomFaultPlans(
-                workers, FAULTY_SECONDS, 0.7 + 3 * CounterRandom.uniform(key, 8), true, true)
+        new RandomFaultPlans(workers, FAULTY_SECONDS, 0.7 + 3 * CounterRandom.uniform(key, 8), true)
             .plan(seed),
         !synchronous && CounterRandom.below(key, 9, 3) == 0,
         "",

@@ -116,11 +116,8 @@ public final class ChaosRun {
   private void checkAllStepsTrained(List<Violation> violations) {
     HistoryChecker.StepCount steps = HistoryChecker.steps(history.events());
     if (steps.trained() != ChaosCase.STEPS || steps.open() != 0) {
-      violations.add(
-          new Violation(
-              Violation.Guarantee.EACH_STEP_ONCE,
-              Double.NaN,
-              steps + " (expected the first " + ChaosCase.STEPS + " steps)"));
+      String detail = steps + " (expected the first " + ChaosCase.STEPS + " steps)";
+      violations.add(new Violation(Violation.Guarantee.EACH_STEP_ONCE, Double.NaN, detail));
     }
   }
 

@@ -54,17 +54,14 @@ record PeerChaosCase(
     }
     double lost = CounterRandom.below(key, 3, 2) == 0 ? 0 : 0.1 * CounterRandom.uniform(key, 4);
     double doubled = CounterRandom.below(key, 5, 2) == 0 ? 0 : 0.1 * CounterRandom.uniform(key, 6);
+    double meanBetween = 0.7 + 3 * CounterRandom.uniform(key, 8);
+    FaultPlan faults = new RandomFaultPlans(n, FAULTY_SECONDS, meanBetween, false).plan(seed);
     SimulationPlan network =
         SimulationPlan.of(n, new Link(0.05, 0.001))
             .losing(new MessageLoss(lost, doubled, seed))
             .dying(0.2 + 2 * CounterRandom.uniform(key, 7), List.<SimulationPlan.Death>of())
             .joining(joins)
-            .faulty(
-                betweenWorkers(
-                    new RandomFaultPlans(
-                            n, FAULTY_SECONDS, 0.7 + 3 * CounterRandom.uniform(key, 8), false, true)
-                        .plan(seed),
-                    n));
+            .faulty(betweenWorkers(faults, n));
     PeerProvider.Request request =
         new PeerProvider.Request(rounds, seed, 0.9, 0.999, 0, kind.options());
     GraphView graph = kind.graphs().over(n, key, request);

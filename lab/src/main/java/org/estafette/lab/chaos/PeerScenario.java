@@ -41,6 +41,8 @@ record PeerScenario(
     Invariant invariant) {
   private static final List<String> TREES = List.of("chain", "binary-tree", "star");
   private static final List<String> GRAPHS = List.of("ring", "chain", "complete", "star");
+  private static final Methods<PeerProvider> GOSSIP =
+      Methods.of(PeerProvider.class, StrategyKind.GOSSIP);
 
   /**
    * The methods with a known invariant, followed by every other registered method that does not
@@ -57,7 +59,6 @@ record PeerScenario(
 
   private static List<PeerScenario> all() {
     Methods<PeerProvider> relays = Methods.of(PeerProvider.class, StrategyKind.RELAY);
-    Methods<PeerProvider> gossip = Methods.of(PeerProvider.class, StrategyKind.GOSSIP);
     PeerProvider model = relays.get("model");
     PeerProvider gradient = relays.get("gradient");
     PeerMethodProvider weighted =
@@ -70,6 +71,8 @@ record PeerScenario(
     Invariant gradients = new Invariant.RelayedGradients();
     Invariant mixing = new Invariant.Mixing(false, false);
     Invariant corrected = new Invariant.Mixing(true, false);
+    Invariant published = new Invariant.PushSum(false, false);
+    Invariant cumulative = new Invariant.PushSum(true, true);
 
     List<PeerScenario> all = new ArrayList<>();
     all.add(of("relay", model, Pace.SYNCHRONOUS, hold));
@@ -84,40 +87,24 @@ record PeerScenario(
     all.add(of("relay-double-asynchronous", model, Pace.ASYNCHRONOUS, hold).on(doubleTrees));
     all.add(of("gradients", gradient, Pace.SYNCHRONOUS, gradients));
     all.add(of("gradients-asynchronous", gradient, Pace.ASYNCHRONOUS, gradients));
-    all.add(of("dp-sgd", gossip.get("dp-sgd"), Pace.SYNCHRONOUS, mixing));
-    all.add(of("d2", gossip.get("d2"), Pace.SYNCHRONOUS, corrected));
-    all.add(of("exact-diffusion", gossip.get("exact-diffusion"), Pace.SYNCHRONOUS, corrected));
+    all.add(gossip("dp-sgd", Pace.SYNCHRONOUS, mixing));
+    all.add(gossip("d2", Pace.SYNCHRONOUS, corrected));
+    all.add(gossip("exact-diffusion", Pace.SYNCHRONOUS, corrected));
+    all.add(gossip("gradient-tracking", Pace.SYNCHRONOUS, new Invariant.Mixing(true, true)));
     all.add(
-        of(
-            "gradient-tracking",
-            gossip.get("gradient-tracking"),
-            Pace.SYNCHRONOUS,
-            new Invariant.Mixing(true, true)));
-    all.add(
-        of("qg", gossip.get("qg"), Pace.SYNCHRONOUS, mixing)
-            .with(Map.of("form", "normalised", "momentum", 0.5)));
-    all.add(of("sgp", gossip.get("sgp"), Pace.SYNCHRONOUS, mixing).with(Map.of("averagings", 2)));
+        gossip("qg", Pace.SYNCHRONOUS, mixing).with(Map.of("form", "normalised", "momentum", 0.5)));
+    all.add(gossip("sgp", Pace.SYNCHRONOUS, mixing).with(Map.of("averagings", 2)));
     all.add(of("powergossip-twice", power, Pace.SYNCHRONOUS, mixing));
     all.add(
         of("push-sum-weighted", weighted, Pace.SYNCHRONOUS, new Invariant.PushSum(true, false))
             .on(directed));
+    all.add(gossip("push-sum", Pace.SYNCHRONOUS, published).on(directed));
     all.add(
-        of(
-                "push-sum",
-                gossip.get("push-sum"),
-                Pace.SYNCHRONOUS,
-                new Invariant.PushSum(false, false))
+        of("push-sum-asynchronous", GOSSIP.get("push-sum"), Pace.ASYNCHRONOUS, cumulative)
             .on(directed));
-    all.add(
-        of(
-                "push-sum-asynchronous",
-                gossip.get("push-sum"),
-                Pace.ASYNCHRONOUS,
-                new Invariant.PushSum(true, true))
-            .on(directed));
-    all.add(of("ad-psgd", gossip.get("ad-psgd"), Pace.ASYNCHRONOUS, new Invariant.Pairs()));
+    all.add(gossip("ad-psgd", Pace.ASYNCHRONOUS, new Invariant.Pairs()));
     addOthers("relay", relays, all);
-    addOthers("gossip", gossip, all);
+    addOthers("gossip", GOSSIP, all);
     return List.copyOf(all);
   }
 
@@ -132,6 +119,10 @@ record PeerScenario(
         }
       }
     }
+  }
+
+  private static PeerScenario gossip(String name, Pace pace, Invariant invariant) {
+    return of(name, GOSSIP.get(name), pace, invariant);
   }
 
   private static PeerScenario of(

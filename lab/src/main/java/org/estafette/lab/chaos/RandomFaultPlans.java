@@ -6,7 +6,6 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultPlan;
-import org.estafette.notice.Require;
 
 /**
  * Generates the fault plans of simulated chaos runs; a pure function of the seed.
@@ -15,22 +14,11 @@ import org.estafette.notice.Require;
  * @param seconds length of the interval in which faults begin
  * @param meanBetween mean seconds between two faults; arrivals are a Poisson process
  * @param server whether the server may be killed, frozen and cut off too
- * @param poison whether workers may be poisoned
  */
-record RandomFaultPlans(
-    int workers, double seconds, double meanBetween, boolean server, boolean poison) {
+record RandomFaultPlans(int workers, double seconds, double meanBetween, boolean server) {
   private static final int KINDS = 9;
 
-  public RandomFaultPlans {
-    Require.argument(
-        workers >= 1 && seconds > 0 && meanBetween > 0,
-        "workers=%s, seconds=%s, meanBetween=%s (expected >= 1, > 0, > 0)",
-        workers,
-        seconds,
-        meanBetween);
-  }
-
-  public FaultPlan plan(long seed) {
+  FaultPlan plan(long seed) {
     long key = CounterRandom.key(seed, 0xFA);
     List<FaultPlan.Timed> faults = new ArrayList<>();
     double at = 0;
@@ -59,7 +47,7 @@ record RandomFaultPlans(
       case 7 -> List.of(new Fault.Duplicate(probability, time));
       default ->
           List.of(
-              poison && CounterRandom.below(key, 7, 2) == 0
+              CounterRandom.below(key, 7, 2) == 0
                   ? new Fault.Poison(worker(key), Fault.Corruption.NAN, time)
                   : new Fault.Corrupt(probability, time));
     };

@@ -44,11 +44,8 @@ public record Verdict(
   static List<Violation> withLeaks(List<Violation> violations, VectorPool pool) {
     List<Violation> all = new ArrayList<>(violations);
     if (pool.outstanding() != 0) {
-      all.add(
-          new Violation(
-              Violation.Guarantee.ACCOUNTED_FOR,
-              Double.NaN,
-              pool.outstanding() + " vectors were not released (expected 0)"));
+      String detail = pool.outstanding() + " vectors were not released (expected 0)";
+      all.add(new Violation(Violation.Guarantee.ACCOUNTED_FOR, Double.NaN, detail));
     }
     return all;
   }

@@ -66,11 +66,7 @@ public final class ErrorFeedbackCheck {
     }
   }
 
-  /**
-   * A check of one run.
-   *
-   * @param run number in the headers of its pushes
-   */
+  /** {@code run} is the number in the headers of the run's pushes. */
   public ErrorFeedbackCheck(long run) {
     this.run = run;
   }
@@ -130,10 +126,8 @@ public final class ErrorFeedbackCheck {
     private static boolean corrupt(Event event) {
       return switch (event) {
         case Event.RoundTrained t -> t.diverged();
-        case Event.Received r ->
-            r.message() instanceof GlobalModel model
-                && model.outcome() instanceof Outcome.Refused why
-                && why.reason().dropsError();
+        case Event.Received(GlobalModel model, double _) ->
+            model.outcome() instanceof Outcome.Refused why && why.reason().dropsError();
         default -> false;
       };
     }
@@ -182,8 +176,7 @@ public final class ErrorFeedbackCheck {
         double expected = account.pushed[i] - account.applied[i];
         if (!(Math.abs(kept[i] - expected) <= TOLERANCE * Math.max(1, account.largest))) {
           violations.add(
-              new Violation(
-                  Guarantee.MASS_CONSERVED,
+              lost(
                   at,
                   Texts.format(
                       "worker-%d keeps %g of element %d (expected %g: pushed %g, applied %g)",
@@ -227,6 +220,10 @@ public final class ErrorFeedbackCheck {
     }
   }
 
+  private static Violation lost(double at, String detail) {
+    return new Violation(Guarantee.MASS_CONSERVED, at, detail);
+  }
+
   private static boolean isZero(double[] values) {
     return Arrays.stream(values).allMatch(v -> v == 0);
   }
@@ -256,17 +253,9 @@ public final class ErrorFeedbackCheck {
       account.statuses.forEach((push, status) -> {
         Double at = present.get(push);
         if (status == Status.RETURNED && at != null) {
-          all.add(
-              new Violation(
-                  Guarantee.MASS_CONSERVED,
-                  at,
-                  push + " was applied, but was also resent as part of a later push"));
+          all.add(lost(at, push + " was applied, but was also resent as part of a later push"));
         } else if (status == Status.APPLIED && !everApplied.contains(push)) {
-          all.add(
-              new Violation(
-                  Guarantee.MASS_CONSERVED,
-                  Double.NaN,
-                  push + " was never applied, but its worker has discarded it"));
+          all.add(lost(Double.NaN, push + " was never applied, but its worker has discarded it"));
         }
       });
     }

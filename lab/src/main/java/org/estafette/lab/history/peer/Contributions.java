@@ -1,13 +1,14 @@
 package org.estafette.lab.history.peer;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.estafette.history.MessageId;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
 
@@ -37,19 +38,11 @@ final class Contributions {
   }
 
   Name newest(WorkerIncarnation who) {
-    Name name = newest.get(who);
-    if (name == null) {
-      throw new IllegalArgumentException(who + " has contributed nothing");
-    }
-    return name;
+    return Objects.requireNonNull(newest.get(who), () -> who + " has contributed nothing");
   }
 
   FlatVector vector(Name name) {
-    FlatVector vector = vectors.get(name);
-    if (vector == null) {
-      throw new IllegalArgumentException(name + " is unknown");
-    }
-    return vector;
+    return Objects.requireNonNull(vectors.get(name));
   }
 
   void put(MessageId messageId, Collection<Name> names) {
@@ -76,14 +69,20 @@ final class Contributions {
     return scale;
   }
 
+  /** Checks that a message is the sum of its contributions. */
+  void checkSum(PeerHistoryEvent.Sent sent, PeerHistoryCheck.VectorFindings findings) {
+    List<Name> names = in(sent.messageId());
+    findings.checkClose(
+        sent.vector(),
+        sum(names, sent.vector()),
+        scale(names),
+        Guarantee.SUMS_OF_CONTRIBUTIONS,
+        sent.at(),
+        () -> sent.messageId() + ": ");
+  }
+
   static List<Integer> duplicates(Collection<Name> names) {
     Set<Integer> seen = new HashSet<>();
-    List<Integer> duplicates = new ArrayList<>();
-    for (Name n : names) {
-      if (!seen.add(n.who().id().slot())) {
-        duplicates.add(n.who().id().slot());
-      }
-    }
-    return duplicates;
+    return names.stream().map(n -> n.who().id().slot()).filter(slot -> !seen.add(slot)).toList();
   }
 }

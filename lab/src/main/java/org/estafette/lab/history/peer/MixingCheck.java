@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.estafette.algorithm.PeerId;
-import org.estafette.history.MessageId;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
@@ -27,8 +27,12 @@ final class MixingCheck implements PeerHistoryCheck {
   private final Map<Long, Long> complete = new HashMap<>();
 
   private record Position(long generation, long round, int exchange) {
-    String describe() {
-      return "round " + round + " of epoch " + generation;
+    static Position of(PeerHistoryEvent.Sent s) {
+      return new Position(s.header().generation(), s.header().version(), s.tag().exchange());
+    }
+
+    Supplier<String> sumOf(String what) {
+      return () -> "round " + round + " of epoch " + generation + ", sum of all " + what + ": ";
     }
   }
 
@@ -83,8 +87,7 @@ final class MixingCheck implements PeerHistoryCheck {
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() -> {
         Worker w = worker(f.who());
-        w.position =
-            new Position(f.header().generation(), f.header().version(), f.tag().exchange());
+        w.position = Position.of(f);
         if (f.tag().part() == 1) {
           w.tracker = f.vector();
         } else {
@@ -93,14 +96,9 @@ final class MixingCheck implements PeerHistoryCheck {
       }
       case PeerHistoryEvent.Taken f -> {
         Worker w = worker(f.who());
-        MessageId ended = sendings.lastEnded();
-        if (ended != null && sendings.known(ended)) {
-          PeerHistoryEvent.Sent s = sendings.sending(ended);
-          Position p =
-              new Position(s.header().generation(), s.header().version(), s.tag().exchange());
-          if (p.equals(w.position)) {
-            w.received.add(key(f.from(), f.part()));
-          }
+        PeerHistoryEvent.Sent s = sendings.sending(sendings.lastEnded());
+        if (s != null && Position.of(s).equals(w.position)) {
+          w.received.add(key(f.from(), f.part()));
         }
       }
       case PeerHistoryEvent.Averaged f -> averaged(f, worker(f.who()));
@@ -160,12 +158,7 @@ final class MixingCheck implements PeerHistoryCheck {
     if (!cancelled) {
       return; // Then the mean moves too.
     }
-    findings.checkClose(
-        e.out,
-        e.in,
-        Guarantee.MEAN_CONSERVED,
-        at,
-        () -> position.describe() + ", sum of all models: ");
+    findings.checkClose(e.out, e.in, Guarantee.MEAN_CONSERVED, at, position.sumOf("models"));
     if (completeSoFar && position.exchange() == 0) {
       complete.put(position.generation(), position.round());
     }
@@ -174,10 +167,6 @@ final class MixingCheck implements PeerHistoryCheck {
   private boolean cancel(
       String what, FlatVector sum, FlatVector expected, Position position, double at) {
     return findings.checkClose(
-        sum,
-        expected,
-        Guarantee.CORRECTIONS_CANCEL,
-        at,
-        () -> position.describe() + ", sum of all " + what + ": ");
+        sum, expected, Guarantee.CORRECTIONS_CANCEL, at, position.sumOf(what));
   }
 }

@@ -45,9 +45,7 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() && f.tag().exchange() == ANSWER ->
           answered(f);
-      case PeerHistoryEvent.Ended f
-          when f.ending() == Ending.AVERAGED && sendings.known(f.messageId()) ->
-          averaged(f, sendings.sending(f.messageId()));
+      case PeerHistoryEvent.Ended f when f.ending() == Ending.AVERAGED -> averaged(f);
       case PeerHistoryEvent.ParametersChanged f -> parametersChanged(f);
       default -> {}
     }
@@ -72,8 +70,9 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
     }
   }
 
-  private void averaged(PeerHistoryEvent.Ended f, PeerHistoryEvent.Sent s) {
-    if (s.tag().exchange() != ANSWER) {
+  private void averaged(PeerHistoryEvent.Ended f) {
+    PeerHistoryEvent.Sent s = sendings.sending(f.messageId());
+    if (s == null || s.tag().exchange() != ANSWER) {
       return;
     }
     RequestId q =

@@ -76,7 +76,7 @@ public final class PeerChecker {
   private static final class TakenCheck implements PeerHistoryCheck {
     private final VectorFindings findings;
     private final Sendings sendings;
-    private PeerHistoryEvent.@Nullable Ended ended;
+    private PeerHistoryEvent.@Nullable Sent ended;
 
     TakenCheck(VectorFindings findings, Sendings sendings) {
       this.findings = findings;
@@ -86,11 +86,11 @@ public final class PeerChecker {
     @Override
     public void accept(PeerHistoryEvent event) {
       if (event instanceof PeerHistoryEvent.Ended e) {
-        ended = e;
+        ended = sendings.sending(e.messageId());
       } else if (event instanceof PeerHistoryEvent.Taken t) {
-        PeerHistoryEvent.Ended e = ended;
+        PeerHistoryEvent.Sent s = ended;
         ended = null;
-        if (e == null || !sendings.known(e.messageId())) {
+        if (s == null) {
           findings.report(
               Guarantee.APPLIED_AT_MOST_ONCE,
               t.at(),
@@ -99,12 +99,11 @@ public final class PeerChecker {
                   t.who(), t.from()));
           return;
         }
-        PeerHistoryEvent.Sent s = sendings.sending(e.messageId());
         findings.check(
             VectorDigest.of(s.vector()) == t.digest() && s.tag().mass() == t.mass(),
             Guarantee.UNALTERED,
             t.at(),
-            () -> e.messageId() + " is averaged with a different vector or mass than was sent");
+            () -> s.messageId() + " is averaged with a different vector or mass than was sent");
       }
     }
   }

@@ -61,7 +61,7 @@ public final class PeerHistory implements HistoryListener {
 
       @Override
       public void trained(FlatVector x, FlatVector delta, double rate) {
-        events.add(new PeerHistoryEvent.Trained(now, self, copy(x), copy(delta), rate));
+        events.add(new PeerHistoryEvent.Trained(now, self, copy(x), copy(delta)));
       }
 
       @Override
@@ -72,7 +72,7 @@ public final class PeerHistory implements HistoryListener {
 
       @Override
       public void averaged(FlatVector x, double mass, boolean more) {
-        events.add(new PeerHistoryEvent.Averaged(now, self, copy(x), mass, more));
+        events.add(new PeerHistoryEvent.Averaged(now, self, copy(x), mass));
       }
     };
   }
@@ -109,13 +109,7 @@ public final class PeerHistory implements HistoryListener {
     recorder.sent(at, to, message);
     Header h = message.header();
     events.add(
-        new PeerHistoryEvent.Sent(
-            at,
-            MessageId.of(h, to),
-            h,
-            tag(message),
-            message instanceof Update.Conflatable,
-            copy(vector(message))));
+        new PeerHistoryEvent.Sent(at, MessageId.of(h, to), h, tag(message), copy(vector(message))));
   }
 
   @Override
@@ -195,7 +189,7 @@ public final class PeerHistory implements HistoryListener {
     };
   }
 
-  private static IllegalArgumentException notBetweenWorkers(@Nullable Update message) {
+  private static IllegalArgumentException notBetweenWorkers(Update message) {
     return new IllegalArgumentException(message + " (expected a message between workers)");
   }
 

@@ -17,22 +17,8 @@ import org.estafette.memory.FlatVector;
 public sealed interface PeerHistoryEvent {
   double at();
 
-  sealed interface OfWorker extends PeerHistoryEvent {
-    WorkerIncarnation who();
-  }
-
-  /**
-   * A worker passed the message to the channel.
-   *
-   * @param conflatable whether a newer one may supersede it
-   */
-  record Sent(
-      double at,
-      MessageId messageId,
-      Header header,
-      ExchangeTag tag,
-      boolean conflatable,
-      FlatVector vector)
+  /** A worker passed the message to the channel. */
+  record Sent(double at, MessageId messageId, Header header, ExchangeTag tag, FlatVector vector)
       implements PeerHistoryEvent {
     public WorkerIncarnation who() {
       return new WorkerIncarnation(header.sender(), header.incarnation());
@@ -44,42 +30,40 @@ public sealed interface PeerHistoryEvent {
       implements PeerHistoryEvent {}
 
   /** The method begins from these parameters. */
-  record Began(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
+  record Began(double at, WorkerIncarnation who, FlatVector x) implements PeerHistoryEvent {}
 
   record Wired(double at, WorkerIncarnation who, long generation, Neighbourhood around)
-      implements OfWorker {}
+      implements PeerHistoryEvent {}
 
   /**
    * Local steps are done.
    *
    * @param x the method's parameters before them
-   * @param delta Δ
-   * @param rate sum of the steps' learning rates
    */
-  record Trained(double at, WorkerIncarnation who, FlatVector x, FlatVector delta, double rate)
-      implements OfWorker {}
+  record Trained(double at, WorkerIncarnation who, FlatVector x, FlatVector delta)
+      implements PeerHistoryEvent {}
 
   /** The method takes the message of the {@link Ended} before it. */
   record Taken(double at, WorkerIncarnation who, PeerId from, int part, double mass, long digest)
-      implements OfWorker {}
+      implements PeerHistoryEvent {}
 
   /**
    * The method has averaged.
    *
    * @param mass the total weight in its average
-   * @param more whether it wants another exchange in this round
    */
-  record Averaged(double at, WorkerIncarnation who, FlatVector x, double mass, boolean more)
-      implements OfWorker {}
+  record Averaged(double at, WorkerIncarnation who, FlatVector x, double mass)
+      implements PeerHistoryEvent {}
 
   /** An event has changed the parameters of a worker without rounds. */
-  record ParametersChanged(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
+  record ParametersChanged(double at, WorkerIncarnation who, FlatVector x)
+      implements PeerHistoryEvent {}
 
   /** A worker without rounds took local steps. */
-  record Stepped(double at, WorkerIncarnation who, FlatVector delta) implements OfWorker {}
+  record Stepped(double at, WorkerIncarnation who, FlatVector delta) implements PeerHistoryEvent {}
 
   /** A worker without rounds took over another's parameters. */
-  record Joined(double at, WorkerIncarnation who) implements OfWorker {}
+  record Joined(double at, WorkerIncarnation who) implements PeerHistoryEvent {}
 
   /**
    * A worker has handled an event, and has sent the messages that precede this.

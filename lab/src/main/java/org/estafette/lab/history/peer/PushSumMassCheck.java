@@ -2,7 +2,6 @@ package org.estafette.lab.history.peer;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.estafette.history.MessageId;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.history.WorkerIncarnation;
 import org.estafette.memory.FlatVector;
@@ -86,11 +85,10 @@ final class PushSumMassCheck implements PeerHistoryCheck {
 
   private void taken(PeerHistoryEvent.Taken f) {
     Account a = accounts.get(f.who());
-    MessageId ended = sendings.lastEnded();
-    if (a == null || ended == null || !sendings.known(ended)) {
+    PeerHistoryEvent.Sent s = sendings.sending(sendings.lastEnded());
+    if (a == null || s == null) {
       return;
     }
-    PeerHistoryEvent.Sent s = sendings.sending(ended);
     if (!invariant.cumulative()) {
       a.move(1, s, null);
       return;

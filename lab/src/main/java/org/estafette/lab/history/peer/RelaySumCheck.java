@@ -103,36 +103,22 @@ final class RelaySumCheck implements PeerHistoryCheck {
           }
         });
     halfSteps.put(f.messageId(), names);
-    if (!counted(f.messageId().toString(), names, f.tag().mass(), f.at())) {
-      return;
+    if (counted(f, names)) {
+      halfSteps.checkSum(f, findings);
     }
-    FlatVector sum = halfSteps.sum(names, f.vector());
-    findings.checkClose(
-        f.vector(),
-        sum,
-        halfSteps.scale(names),
-        Guarantee.SUMS_OF_CONTRIBUTIONS,
-        f.at(),
-        () -> f.messageId() + ": ");
   }
 
-  private boolean counted(String what, List<Contributions.Name> names, double mass, double at) {
+  private boolean counted(PeerHistoryEvent.Sent f, List<Contributions.Name> names) {
     List<Integer> duplicates = Contributions.duplicates(names);
+    String twice = duplicates.isEmpty() ? "" : ", in which slots " + duplicates + " occur twice";
     return findings.check(
-        duplicates.isEmpty() && mass == names.size(),
+        duplicates.isEmpty() && f.tag().mass() == names.size(),
         Guarantee.COUNTED_ONCE,
-        at,
+        f.at(),
         () ->
-            what
-                + " has a count of "
-                + mass
-                + " (expected "
-                + names.size()
-                + ": "
-                + names
-                + (duplicates.isEmpty()
-                    ? ")"
-                    : ", in which slots " + duplicates + " occur twice)"));
+            Texts.format(
+                "%s has a count of %s (expected %s: %s%s)",
+                f.messageId(), f.tag().mass(), names.size(), names, twice));
   }
 
   private void averaged(PeerHistoryEvent.Averaged f, Worker w) {

@@ -98,30 +98,18 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     steps.put(f.messageId(), names);
     Set<Contributions.Name> before =
         w.passed.computeIfAbsent(f.messageId().to(), k -> new HashSet<>());
-    boolean once = true;
-    for (Contributions.Name n : names) {
-      once &= before.add(n);
-    }
     boolean counted =
         findings.check(
-            once && f.tag().mass() == names.size(),
+            addAllAsNew(before, names) && f.tag().mass() == names.size(),
             Guarantee.COUNTED_ONCE,
             f.at(),
             () ->
                 Texts.format(
                     "%s has a count of %s (expected %s, none of which was passed on before: %s)",
                     f.messageId(), f.tag().mass(), names.size(), names));
-    if (!counted) {
-      return;
+    if (counted) {
+      steps.checkSum(f, findings);
     }
-    FlatVector sum = steps.sum(names, f.vector());
-    findings.checkClose(
-        f.vector(),
-        sum,
-        steps.scale(names),
-        Guarantee.SUMS_OF_CONTRIBUTIONS,
-        f.at(),
-        () -> f.messageId() + ": ");
   }
 
   private void averaged(PeerHistoryEvent.Averaged f, Worker w) {
@@ -131,13 +119,9 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     List<Contributions.Name> names = new ArrayList<>(w.toApply);
     names.add(steps.newest(f.who()));
     w.toApply.clear();
-    boolean once = true;
-    for (Contributions.Name n : names) {
-      once &= w.applied.add(n);
-    }
     boolean counted =
         findings.check(
-            once && f.mass() == names.size(),
+            addAllAsNew(w.applied, names) && f.mass() == names.size(),
             Guarantee.COUNTED_ONCE,
             f.at(),
             () ->
@@ -158,5 +142,11 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
         Guarantee.SUMS_OF_CONTRIBUTIONS,
         f.at(),
         () -> f.who() + "'s step: ");
+  }
+
+  private static boolean addAllAsNew(Set<Contributions.Name> seen, List<Contributions.Name> names) {
+    int before = seen.size();
+    seen.addAll(names);
+    return seen.size() == before + names.size();
   }
 }

@@ -2,7 +2,6 @@ package org.estafette.lab.history.peer;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.estafette.history.MessageId;
 import org.jspecify.annotations.Nullable;
 
@@ -11,17 +10,14 @@ final class Sendings implements PeerHistoryCheck {
   private final Map<MessageId, PeerHistoryEvent.Sent> sent = new HashMap<>();
   private @Nullable MessageId lastEnded;
 
-  PeerHistoryEvent.Sent sending(MessageId messageId) {
-    return Objects.requireNonNull(sent.get(messageId));
+  /** Null if nobody has sent that message. */
+  PeerHistoryEvent.@Nullable Sent sending(@Nullable MessageId messageId) {
+    return sent.get(messageId);
   }
 
   /** The message that a {@code Taken} event refers to: the last one to end. */
   @Nullable MessageId lastEnded() {
     return lastEnded;
-  }
-
-  boolean known(MessageId messageId) {
-    return sent.containsKey(messageId);
   }
 
   @Override

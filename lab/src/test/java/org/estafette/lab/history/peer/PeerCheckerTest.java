@@ -48,11 +48,10 @@ class PeerCheckerTest {
   }
 
   /** Worker 1 sends worker 0 half of what it has. */
-  private MessageId sent(long sequence, long generation, long round, boolean model) {
+  private MessageId sent(long sequence, long generation, long round) {
     Header h = new Header(1, ONE.id(), 1, sequence, generation, round, round);
     MessageId messageId = MessageId.of(h, ZERO.id());
-    facts.add(
-        new PeerHistoryEvent.Sent(1, messageId, h, new ExchangeTag(0, 0, 0.5), model, vector(2)));
+    facts.add(new PeerHistoryEvent.Sent(1, messageId, h, new ExchangeTag(0, 0, 0.5), vector(2)));
     return messageId;
   }
 
@@ -70,10 +69,10 @@ class PeerCheckerTest {
   @Test
   void aPushThatIsSentAndReceivedOnceShouldViolateNothing() {
     begin();
-    MessageId messageId = sent(1, 1, 1, false);
+    MessageId messageId = sent(1, 1, 1);
     averaged(messageId);
-    facts.add(new PeerHistoryEvent.Averaged(1, ZERO, vector(5), 1.5, false));
-    facts.add(new PeerHistoryEvent.Averaged(1, ONE, vector(2), 0.5, false));
+    facts.add(new PeerHistoryEvent.Averaged(1, ZERO, vector(5), 1.5));
+    facts.add(new PeerHistoryEvent.Averaged(1, ONE, vector(2), 0.5));
     assertThat(broken(new Invariant.PushSum(true, false))).isEmpty();
   }
 
@@ -81,9 +80,9 @@ class PeerCheckerTest {
   void aWeightThatIsNotAbove0ShouldBeDetected() {
     graph(1);
     facts.add(new PeerHistoryEvent.Began(0, ONE, vector(4)));
-    sent(1, 1, 1, false);
-    sent(2, 1, 1, false);
-    facts.add(new PeerHistoryEvent.Averaged(1, ONE, vector(0), 0, false));
+    sent(1, 1, 1);
+    sent(2, 1, 1);
+    facts.add(new PeerHistoryEvent.Averaged(1, ONE, vector(0), 0));
     assertThat(broken(new Invariant.PushSum(true, false)))
         .containsExactly(Guarantee.WEIGHTS_POSITIVE);
   }
@@ -91,9 +90,9 @@ class PeerCheckerTest {
   @Test
   void aWeightThatIsLostShouldBeDetected() {
     begin();
-    MessageId messageId = sent(1, 1, 1, false);
+    MessageId messageId = sent(1, 1, 1);
     averaged(messageId);
-    facts.add(new PeerHistoryEvent.Averaged(1, ZERO, vector(5), 1.25, false));
+    facts.add(new PeerHistoryEvent.Averaged(1, ZERO, vector(5), 1.25));
     assertThat(broken(new Invariant.PushSum(true, false)))
         .containsExactly(Guarantee.MASS_CONSERVED);
   }
