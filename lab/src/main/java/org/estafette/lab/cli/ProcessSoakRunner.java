@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * of an undisturbed run.
  */
 final class ProcessSoakRunner {
-  private static final int WORKERS = 3;
-  private static final double TOLERANCE = 0.05;
-
   private ProcessSoakRunner() {}
 
   static int run(double minutes, double meanBetween, long seed, @Nullable Path wanted, boolean json)
@@ -46,8 +43,7 @@ final class ProcessSoakRunner {
     Path folder = folder(wanted);
     List<String> command = ChildJvm.command(folder.resolve("launcher.log"), List.of());
     ProcessSoak.Plan plan =
-        new ProcessSoak.Plan(
-            command, config, folder, minutes, meanBetween, WORKERS, seed, TOLERANCE);
+        new ProcessSoak.Plan(command, config, folder, minutes, meanBetween, seed);
     out.println("  soak       " + folder + ", seed " + seed);
     SoakVerdict verdict = new ProcessSoak(plan, out::println).run();
     verdict.lines().forEach(out::println);

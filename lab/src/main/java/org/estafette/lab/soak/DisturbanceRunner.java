@@ -13,9 +13,7 @@ import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Applies a plan of disturbances to a running run, and measures how long the server is unavailable.
- */
+/** Applies a plan of disturbances to a run, and measures how long the server is unavailable. */
 final class DisturbanceRunner {
   private final LaunchedRun run;
   private final ManagementProbe probe;
@@ -72,11 +70,11 @@ final class DisturbanceRunner {
       String missing = apply(next.what());
       if (missing == null) {
         done.merge(next.what().kind(), 1, Integer::sum);
-        message.accept(Texts.format("  %6.1f s  %s", next.at(), next.what()));
       } else {
         missed++;
-        message.accept(Texts.format("  %6.1f s  skipped, %s: %s", next.at(), missing, next.what()));
       }
+      String skipped = missing == null ? "" : "skipped, " + missing + ": ";
+      message.accept(Texts.format("  %6.1f s  %s%s", next.at(), skipped, next.what().describe()));
     }
   }
 
@@ -161,35 +159,50 @@ final class DisturbanceRunner {
     return id;
   }
 
-  TreeMap<String, Integer> done() {
-    return done;
-  }
-
-  int total() {
-    return done.values().stream().mapToInt(Integer::intValue).sum();
-  }
-
-  /** Number of disturbances whose target was missing. */
-  int missed() {
-    return missed;
-  }
-
-  /** How many times each worker's process was killed. */
-  TreeMap<Integer, Integer> workerDeaths() {
-    return workerDeaths;
-  }
-
-  int serverDeaths() {
-    return serverDeaths;
-  }
-
-  /** Seconds from each death of the server until its successor accepted updates. */
-  List<Double> recoveries() {
-    return recoveries;
-  }
-
   /** All processes that the run had during the disturbances. */
   Set<ProcessHandle> seen() {
     return seen;
+  }
+
+  /**
+   * Adds a failure for each process that was killed less often, and if a server has stayed away.
+   */
+  void checkDeaths(int least, List<String> failures) {
+    String tooFew = "%s was killed %d times (expected >= %d)";
+    for (int worker = 0; worker < ProcessSoak.WORKERS; worker++) {
+      int deaths = workerDeaths.getOrDefault(worker, 0);
+      if (deaths < least) {
+        failures.add(Texts.format(tooFew, "worker " + worker, deaths, least));
+      }
+    }
+    if (serverDeaths < least) {
+      failures.add(Texts.format(tooFew, "the server", serverDeaths, least));
+    }
+    if (recoveries.size() < serverDeaths) {
+      failures.add(
+          Texts.format(
+              "after %d of %d deaths of the server no successor accepted updates",
+              serverDeaths - recoveries.size(), serverDeaths));
+    }
+  }
+
+  SoakVerdict verdict(
+      ProcessSoak.Plan plan,
+      @Nullable JsonNode summary,
+      @Nullable Double baseline,
+      List<String> failures) {
+    return new SoakVerdict(
+        plan.seed(),
+        plan.minutes(),
+        done.values().stream().mapToInt(Integer::intValue).sum(),
+        done,
+        missed,
+        workerDeaths,
+        serverDeaths,
+        List.copyOf(recoveries),
+        summary == null ? null : (Long) summary.path("tokens").asLong(),
+        summary == null ? null : ProcessSoak.loss(summary),
+        baseline,
+        List.copyOf(failures));
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.lab.soak;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,27 +16,19 @@ final class LaunchedProcesses {
 
   /** The process of a worker; empty while it is being replaced. */
   Optional<ProcessHandle> worker(int index) {
-    return started("--key", "process-" + index).findFirst();
+    return startedWith("--key", "process-" + index).findFirst();
   }
 
   /** The processes that run the server or stand by for it. */
   List<ProcessHandle> hosts() {
-    return launcher
-        .children()
-        .filter(ProcessHandle::isAlive)
-        .filter(p -> arguments(p).contains("--role"))
-        .toList();
+    return startedWith("--role").toList();
   }
 
-  private Stream<ProcessHandle> started(String option, String value) {
+  private Stream<ProcessHandle> startedWith(String... words) {
     return launcher
         .children()
         .filter(ProcessHandle::isAlive)
-        .filter(p -> {
-          List<String> arguments = arguments(p);
-          int at = arguments.indexOf(option);
-          return at >= 0 && at + 1 < arguments.size() && arguments.get(at + 1).equals(value);
-        });
+        .filter(p -> Collections.indexOfSubList(arguments(p), List.of(words)) >= 0);
   }
 
   private static List<String> arguments(ProcessHandle process) {

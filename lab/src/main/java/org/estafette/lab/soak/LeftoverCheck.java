@@ -6,19 +6,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import org.estafette.channel.ShmCheck;
 import org.estafette.platform.Folders;
 
 /** Finds processes and shared memory that a run has left behind. */
 final class LeftoverCheck {
-  private final Set<String> sharedMemory;
+  private final List<String> sharedMemory;
   private final Path folder;
-
-  private LeftoverCheck(Set<String> sharedMemory, Path folder) {
-    this.sharedMemory = sharedMemory;
-    this.folder = folder;
-  }
 
   /**
    * Records the state before the run.
@@ -26,8 +20,9 @@ final class LeftoverCheck {
    * @param folder of the run; its processes have it in their command line or are children of those
    *     that do
    */
-  static LeftoverCheck before(Path folder) throws IOException {
-    return new LeftoverCheck(sharedMemory(), folder);
+  LeftoverCheck(Path folder) throws IOException {
+    this.sharedMemory = sharedMemory();
+    this.folder = folder;
   }
 
   /**
@@ -38,11 +33,7 @@ final class LeftoverCheck {
    */
   List<String> now(Set<ProcessHandle> processes, String run) throws IOException {
     List<String> left = new ArrayList<>();
-    for (ProcessHandle p : processes) {
-      if (p.isAlive()) {
-        left.add("process " + p.pid());
-      }
-    }
+    processes.stream().filter(ProcessHandle::isAlive).forEach(p -> left.add("process " + p.pid()));
     String name = folder.toAbsolutePath().toString();
     Set<ProcessHandle> own = new HashSet<>();
     for (ProcessHandle p = ProcessHandle.current(); p != null; p = p.parent().orElse(null)) {
@@ -60,12 +51,11 @@ final class LeftoverCheck {
     return left;
   }
 
-  private static Set<String> sharedMemory() throws IOException {
-    Set<String> names = new TreeSet<>();
-    Folders.list(ShmCheck.sharedMemory()).stream()
+  private static List<String> sharedMemory() throws IOException {
+    return Folders.list(ShmCheck.sharedMemory()).stream()
         .map(f -> f.getFileName().toString())
         .filter(n -> n.startsWith("estafette-"))
-        .forEach(names::add);
-    return names;
+        .sorted()
+        .toList();
   }
 }

@@ -43,9 +43,6 @@ final class ManagementProbe implements AutoCloseable {
 
   Optional<Location> location() {
     try {
-      if (!Files.isRegularFile(file)) {
-        return Optional.empty();
-      }
       JsonNode node = json.readTree(file.toFile());
       return node.hasNonNull("url") && node.hasNonNull("pid")
           ? Optional.of(
@@ -55,7 +52,7 @@ final class ManagementProbe implements AutoCloseable {
                   Files.readString(file.resolveSibling(ManagementSection.TOKEN_FILE)).strip()))
           : Optional.empty();
     } catch (IOException e) {
-      return Optional.empty(); // The file is being replaced.
+      return Optional.empty(); // The file is missing, or is being replaced.
     }
   }
 
@@ -85,11 +82,7 @@ final class ManagementProbe implements AutoCloseable {
         .orElse(new Answer(false, "no answer at the moment"));
   }
 
-  /**
-   * The result of a command.
-   *
-   * @param text status and body
-   */
+  /** The result of a command; {@code text} has its status and body. */
   record Answer(boolean done, String text) {}
 
   private static HttpRequest.Builder to(Location at, String path) {

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * loss is close to that of the same run without faults.
  */
 public final class ProcessSoak {
+  static final int WORKERS = 3;
+
+  /** The largest relative difference in validation loss from the run without faults. */
+  private static final double TOLERANCE = 0.05;
+
   private static final int DEATHS = 2;
   private static final long START_SECONDS = 180;
   private static final long END_SECONDS = 300;
@@ -25,14 +30,11 @@ public final class ProcessSoak {
   private final Consumer<String> message;
 
   /**
-   * The settings of the test.
-   *
    * @param command of this program, up to the arguments for Estafette itself
    * @param folder new folder for both runs and their output
    * @param minutes duration of the faults
    * @param meanBetween mean number of seconds between two faults
    * @param seed of the disturbances
-   * @param tolerance maximum relative difference in validation loss from the run without faults
    */
   public record Plan(
       List<String> command,
@@ -40,27 +42,20 @@ public final class ProcessSoak {
       Path folder,
       double minutes,
       double meanBetween,
-      int workers,
-      long seed,
-      double tolerance) {
+      long seed) {
     public Plan {
       command = List.copyOf(command);
       if (!(minutes > 0 && minutes <= 10_000) || !(meanBetween > 0)) {
         throw new ConfigException(
-            "minutes="
-                + minutes
-                + ", mean seconds between faults="
-                + meanBetween
-                + " (expected 0 < minutes <= 10000, seconds > 0)");
+            Texts.format(
+                "minutes=%s, mean seconds between faults=%s (expected 0 < minutes <= 10000, seconds"
+                    + " > 0)",
+                minutes, meanBetween));
       }
     }
   }
 
-  /**
-   * Prepares the test.
-   *
-   * @param message receives lines about the progress
-   */
+  /** {@code message} receives lines about the progress. */
   public ProcessSoak(Plan plan, Consumer<String> message) {
     this.plan = plan;
     this.message = message;
@@ -70,7 +65,7 @@ public final class ProcessSoak {
     Path folder = plan.folder().toAbsolutePath();
     Files.createDirectories(folder);
     Path disturbed = folder.resolve("disturbed");
-    LeftoverCheck leftovers = LeftoverCheck.before(folder);
+    LeftoverCheck leftovers = new LeftoverCheck(folder);
     List<String> failures = new ArrayList<>();
     DisturbanceRunner runner;
     JsonNode summary = null;
@@ -81,7 +76,7 @@ public final class ProcessSoak {
       runner = new DisturbanceRunner(run, probe, message);
       if (runner.awaitProgress(START_SECONDS)) {
         runner.apply(
-            new RandomDisturbances(plan.seed(), plan.workers(), plan.meanBetween())
+            new RandomDisturbances(plan.seed(), WORKERS, plan.meanBetween())
                 .plan(60 * plan.minutes(), DEATHS));
         summary = finish(run, probe, runner, failures);
       } else {
@@ -93,22 +88,20 @@ public final class ProcessSoak {
     }
     failures.addAll(
         leftovers.now(runner.seen(), runner.id()).stream().map(l -> "left behind: " + l).toList());
-    checkDeaths(runner, failures);
+    runner.checkDeaths(DEATHS, failures);
     if (summary != null) {
       checkHistory(disturbed, failures);
     }
     Double loss = summary == null ? null : loss(summary);
     Double baseline =
         summary == null || loss == null ? null : runBaseline(folder, summary, failures);
-    if (loss != null
-        && baseline != null
-        && Math.abs(loss - baseline) > plan.tolerance() * baseline) {
+    if (loss != null && baseline != null && Math.abs(loss - baseline) > TOLERANCE * baseline) {
       failures.add(
           Texts.format(
               "validation loss %.4f (expected within %.0f %% of the undisturbed run's %.4f)",
-              loss, 100 * plan.tolerance(), baseline));
+              loss, 100 * TOLERANCE, baseline));
     }
-    return SoakVerdict.of(plan, runner, summary, baseline, failures);
+    return runner.verdict(plan, summary, baseline, failures);
   }
 
   private List<String> options(@Nullable Long tokens) {
@@ -118,7 +111,7 @@ public final class ProcessSoak {
                 plan.config().toString(),
                 "--processes",
                 "--workers",
-                Integer.toString(plan.workers()),
+                Integer.toString(WORKERS),
                 "--standby",
                 "1",
                 "--seed",
@@ -147,9 +140,7 @@ public final class ProcessSoak {
     long until = System.nanoTime() + END_SECONDS * 1_000_000_000L;
     boolean requested = false;
     while (status == null && System.nanoTime() - until < 0) {
-      if (!requested) {
-        requested = reduceBudget(probe);
-      }
+      requested = requested || reduceBudget(probe);
       status = run.await(1);
     }
     if (status == null) {
@@ -181,24 +172,6 @@ public final class ProcessSoak {
     return answer.done();
   }
 
-  private void checkDeaths(DisturbanceRunner runner, List<String> failures) {
-    for (int worker = 0; worker < plan.workers(); worker++) {
-      int deaths = runner.workerDeaths().getOrDefault(worker, 0);
-      if (deaths < DEATHS) {
-        failures.add("worker " + worker + " was killed " + deaths + " times (expected >= 2)");
-      }
-    }
-    if (runner.serverDeaths() < DEATHS) {
-      failures.add("the server was killed " + runner.serverDeaths() + " times (expected >= 2)");
-    }
-    if (runner.recoveries().size() < runner.serverDeaths()) {
-      failures.add(
-          Texts.format(
-              "after %d of %d deaths of the server no successor accepted updates",
-              runner.serverDeaths() - runner.recoveries().size(), runner.serverDeaths()));
-    }
-  }
-
   private void checkHistory(Path run, List<String> failures)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(plan.command());
@@ -210,9 +183,7 @@ public final class ProcessSoak {
             .redirectOutput(output.toFile())
             .start()
             .waitFor();
-    try (var lines = Files.lines(output)) {
-      lines.forEach(line -> message.accept("  history   " + line.strip()));
-    }
+    Files.readAllLines(output).forEach(line -> message.accept("  history   " + line.strip()));
     if (status != 0) {
       failures.add("its history violates an invariant; see " + output);
     }

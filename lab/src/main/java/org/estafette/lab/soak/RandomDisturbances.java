@@ -4,43 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.algorithm.random.CounterRandom;
-import org.estafette.notice.Require;
 
 /**
  * Generates a plan of disturbances as a pure function of the seed. They come as a Poisson process;
  * each worker and the server are killed at least as often as requested, and the rest is random.
+ *
+ * @param meanBetween mean number of seconds between two faults
  */
-final class RandomDisturbances {
+record RandomDisturbances(long seed, int workers, double meanBetween) {
   private static final int KINDS = 16;
-
-  private final long key;
-  private final int workers;
-  private final double meanBetween;
 
   /** A disturbance and its time, in seconds since the first fault was possible. */
   record Timed(double at, Disturbance what) {}
 
   /**
-   * @param meanBetween mean number of seconds between two faults
-   */
-  RandomDisturbances(long seed, int workers, double meanBetween) {
-    Require.argument(
-        workers >= 1 && meanBetween > 0,
-        "workers=%s, meanBetween=%s (expected >= 1, > 0)",
-        workers,
-        meanBetween);
-    this.key = CounterRandom.key(seed, 0x50AC);
-    this.workers = workers;
-    this.meanBetween = meanBetween;
-  }
-
-  /**
-   * Generates the plan.
-   *
    * @param seconds period in which faults begin
    * @param deaths minimum number of times that each worker and the server are killed
    */
   List<Timed> plan(double seconds, int deaths) {
+    long key = CounterRandom.key(seed, 0x50AC);
     List<Double> times = new ArrayList<>();
     double at = 0;
     for (long i = 0; ; i++) {

@@ -1,7 +1,6 @@
 package org.estafette.lab.soak;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.ArrayList;
@@ -39,28 +38,6 @@ public record SoakVerdict(
     @Nullable Double validationLoss,
     @Nullable Double undisturbedLoss,
     List<String> failures) {
-
-  static SoakVerdict of(
-      ProcessSoak.Plan plan,
-      DisturbanceRunner runner,
-      @Nullable JsonNode summary,
-      @Nullable Double baseline,
-      List<String> failures) {
-
-    return new SoakVerdict(
-        plan.seed(),
-        plan.minutes(),
-        runner.total(),
-        runner.done(),
-        runner.missed(),
-        runner.workerDeaths(),
-        runner.serverDeaths(),
-        List.copyOf(runner.recoveries()),
-        summary == null ? null : (Long) summary.path("tokens").asLong(),
-        summary == null ? null : ProcessSoak.loss(summary),
-        baseline,
-        List.copyOf(failures));
-  }
 
   public boolean good() {
     return failures.isEmpty();
