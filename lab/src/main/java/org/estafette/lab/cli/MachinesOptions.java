@@ -92,23 +92,17 @@ final class MachinesOptions {
       description = "For rewards: the held-out score to reach.")
   @Nullable Double target;
 
-  /**
-   * @param folder of the results
-   */
-  Experiment experiment(@Nullable Path data, Path folder) {
+  Experiment experiment(@Nullable Path data, Path results) {
     if (reward != null || answerTokens != null || target != null) {
       throw new ConfigException(
           "reproduce machines"
               + typed()
               + " (expected --reward, --answer-tokens and --target only for rewards)");
     }
-    return new MachineSpeedup(request(data, folder.resolve("runs"), "tokens|epochs"));
+    return new MachineSpeedup(request(data, results.resolve("runs"), "tokens|epochs"));
   }
 
-  /**
-   * @param folder of the results
-   */
-  Experiment withRewards(@Nullable Path data, Path folder) {
+  Experiment withRewards(@Nullable Path data, Path results) {
     if (!steps.isEmpty()) {
       throw new ConfigException(
           "reproduce rewards --steps (expected --set-all epochs=N for the length of the runs)");
@@ -119,7 +113,7 @@ final class MachinesOptions {
     return new RewardSpeedup(
         request(
             data,
-            folder.resolve("runs-to-" + target),
+            results.resolve("runs-to-" + target),
             "workers.step-seconds",
             "--reward=" + reward,
             "--answer-tokens=" + answerTokens),

@@ -103,10 +103,9 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
       experiment = machines.withRewards(data, folder);
     } else if (!machines.typed().isEmpty()) {
       throw new ConfigException(
-          "reproduce "
-              + name
-              + machines.typed()
-              + " (expected these only for machines and rewards)");
+          Texts.format(
+              "reproduce %s%s (expected these only for machines and rewards)",
+              name, machines.typed()));
     }
     if (experiment instanceof LongExperiment lengthy) {
       experiment = lengthy.keepingRunsIn(folder.resolve("runs"));

@@ -16,6 +16,7 @@ import org.estafette.cli.process.RunFailedException;
 import org.estafette.lab.chaos.BadWorkerRun;
 import org.estafette.lab.chaos.ChaosRun;
 import org.estafette.lab.chaos.PeerChaosRun;
+import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -143,13 +144,10 @@ public final class SoakCommand implements Callable<Integer>, CommandProvider {
       }
       if (System.nanoTime() - next > 0) {
         next = System.nanoTime() + LINE_NANOS;
-        to.printf(
-            Locale.ROOT,
-            "  %,d of %,d seeds, %,d faults, %,d bad runs%n",
-            done + 1,
-            runs,
-            server.faults() + peers.faults() + rewards.faults(),
-            bad());
+        to.println(
+            Texts.format(
+                "  %,d of %,d seeds, %,d faults, %,d bad runs",
+                done + 1, runs, server.faults() + peers.faults() + rewards.faults(), bad()));
       }
     }
     print(to);

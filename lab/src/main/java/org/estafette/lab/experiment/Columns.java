@@ -1,17 +1,18 @@
 package org.estafette.lab.experiment;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
 import org.estafette.lab.experiment.ExperimentResult.Table;
 
 /** Builds a table column by column, with a row for each element of a list. */
 public final class Columns<R> {
-  private final List<R> rows;
+  private final Collection<R> rows;
   private final List<String> heads = new ArrayList<>();
   private final List<Function<R, Object>> cells = new ArrayList<>();
 
-  public Columns(List<R> rows) {
+  public Columns(Collection<R> rows) {
     this.rows = rows;
   }
 

@@ -1,7 +1,10 @@
 package org.estafette.lab.experiment;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
+import org.estafette.notice.Require;
 
 /** What an experiment found. */
 public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figure> figures) {
@@ -38,42 +41,34 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
     }
 
     /** As {@link #of}, for a goal of our own. */
-    public static Claim ofGoal(String text, boolean met, String measured, Object... values) {
-      return new Claim(text, ExperimentResult.text(measured, values), met, false);
+    /** A claim that is a goal of our own. */
+    public static Claim goal(String text, String measured, boolean met) {
+      return new Claim(text, measured, met, false);
     }
 
     /** In one word, for users. */
     public String verdict() {
       return holds ? "holds" : published ? "FAILS" : "missed";
     }
-
-    /** A claim whose measurement is formatted as by {@link String#format}, in English. */
-    public static Claim of(String text, boolean holds, String measured, Object... values) {
-      return new Claim(text, ExperimentResult.text(measured, values), holds);
-    }
   }
 
   /**
-   * A table.
-   *
    * @param name file name without extension
    * @param title what it shows, with units
    * @param rows cells: texts and numbers; NaN if there is none
    */
   public record Table(String name, String title, List<String> columns, List<List<Object>> rows) {
-    /**
-     * Copies the lists.
-     *
-     * @throws IllegalArgumentException if a row does not have one cell per column
-     */
+    /** Throws an {@link IllegalArgumentException} unless each row has one cell per column. */
     public Table {
       columns = List.copyOf(columns);
       rows = rows.stream().map(List::copyOf).toList();
       for (List<Object> row : rows) {
-        if (row.size() != columns.size()) {
-          throw new IllegalArgumentException(
-              text("table %s: row of %d cells (expected %d)", name, row.size(), columns.size()));
-        }
+        Require.argument(
+            row.size() == columns.size(),
+            "table %s: row of %d cells (expected %d)",
+            name,
+            row.size(),
+            columns.size());
       }
     }
   }
@@ -99,18 +94,22 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
    * @param y one for each x; NaN for a gap
    */
   public record Series(String name, List<Double> x, List<Double> y) {
-    /**
-     * Copies the lists.
-     *
-     * @throws IllegalArgumentException if their lengths differ
-     */
+    /** Throws an {@link IllegalArgumentException} if the lengths differ. */
     public Series {
       x = List.copyOf(x);
       y = List.copyOf(y);
-      if (x.size() != y.size()) {
-        throw new IllegalArgumentException(
-            text("series %s: %d points x, %d points y (expected equal)", name, x.size(), y.size()));
-      }
+      Require.argument(
+          x.size() == y.size(),
+          "series %s: %d points x, %d points y (expected equal)",
+          name,
+          x.size(),
+          y.size());
+    }
+
+    /** A curve with a point for each element. */
+    public static <T> Series of(
+        String name, Collection<T> points, Function<T, Double> x, Function<T, Double> y) {
+      return new Series(name, points.stream().map(x).toList(), points.stream().map(y).toList());
     }
   }
 }

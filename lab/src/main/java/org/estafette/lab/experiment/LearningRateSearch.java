@@ -17,15 +17,6 @@ record LearningRateSearch(int rounds, double rate) {
   /** Rounds for which the error must stay below the target. */
   static final int STABLE_ROUNDS = 200;
 
-  /** 2^(k/4) for k = −44 … 8, as in the reference sweep: from 0.0005 to 4. */
-  static double[] grid() {
-    double[] rates = new double[53];
-    for (int k = 0; k < rates.length; k++) {
-      rates[k] = Math.pow(2, (k - 44) / 4.0);
-    }
-    return rates;
-  }
-
   boolean reached() {
     return rounds != NEVER;
   }
@@ -45,11 +36,12 @@ record LearningRateSearch(int rounds, double rate) {
   static LearningRateSearch of(
       MethodVariant variant, RandomQuadratics task, double target, int limit) {
     LearningRateSearch best = new LearningRateSearch(NEVER, Double.NaN);
-    double[] rates = grid();
-    for (int k = rates.length - 1; k >= 0; k--) {
-      int rounds = rounds(variant, task, rates[k], target, best.atLeast(limit + 1), limit);
+    // The rates are 2^(k/4), as in the reference sweep: from 4 down to 0.0005.
+    for (int k = 8; k >= -44; k--) {
+      double rate = Math.pow(2, k / 4.0);
+      int rounds = rounds(variant, task, rate, target, best.atLeast(limit + 1), limit);
       if (rounds != NEVER) {
-        best = new LearningRateSearch(rounds, rates[k]);
+        best = new LearningRateSearch(rounds, rate);
       }
     }
     return best;
@@ -84,11 +76,8 @@ record LearningRateSearch(int rounds, double rate) {
             return NEVER;
           }
           below = 0;
-        } else {
-          below++;
-          if (below == STABLE_ROUNDS) {
-            return t - below + 1;
-          }
+        } else if (++below == STABLE_ROUNDS) {
+          return t - below + 1;
         }
       }
     }

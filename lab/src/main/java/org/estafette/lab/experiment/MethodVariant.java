@@ -114,11 +114,11 @@ record MethodVariant(
   static List<MethodVariant> compared(int n) {
     List<MethodVariant> all = new ArrayList<>(relays(n));
     all.add(d2("ring", n, false));
-    all.add(tracking("ring", n));
+    all.add(tracking(n));
     all.add(sgp(n, 2));
     all.add(gossip("ring", n));
     all.add(gossip("star", n));
-    all.add(relayedGradients("chain", n));
+    all.add(relayedGradients(n));
     all.add(allReduce(n));
     return all;
   }
@@ -137,26 +137,26 @@ record MethodVariant(
 
   /** DP-SGD on several graphs. */
   static List<MethodVariant> gossips(int n) {
-    return List.of(
-        gossip("ring", n),
-        gossip("chain", n),
-        gossip("star", n),
-        gossip("binary-tree", n),
-        gossip("torus", n),
-        gossip("hypercube", n));
+    return Stream.of("ring", "chain", "star", "binary-tree", "torus", "hypercube")
+        .map(kind -> gossip(kind, n))
+        .toList();
+  }
+
+  static MethodVariant holding(int n) {
+    return relayed(HOLD, "chain", n, Fill.HOLD);
   }
 
   static List<MethodVariant> losing(int n) {
     return List.of(
-        relayed(HOLD, "chain", n, Fill.HOLD),
+        holding(n),
         relayed(PREVIOUS, "chain", n, Fill.PREVIOUS),
         relayed(HALF, "chain", n, Fill.HALF),
         relayed(COUNT, "chain", n, Fill.COUNT),
         relayed(START, "chain", n, Fill.START),
-        relayedGradients("chain", n),
+        relayedGradients(n),
         gossip("ring", n),
         d2("ring", n, false),
-        tracking("ring", n));
+        tracking(n));
   }
 
   private static MethodVariant relayed(String name, String kind, int n, Fill fill) {
@@ -168,10 +168,10 @@ record MethodVariant(
         many(n, () -> new RelaySgd(fill, LENGTH, Precision.FLOAT64)));
   }
 
-  private static MethodVariant relayedGradients(String kind, int n) {
+  private static MethodVariant relayedGradients(int n) {
     return new MethodVariant(
         GRADIENTS,
-        gossiping(topology(kind, n)),
+        gossiping(topology("chain", n)),
         1,
         many(n, () -> new RelayGrad(LENGTH, Precision.FLOAT64)));
   }
@@ -196,12 +196,9 @@ record MethodVariant(
         DIMENSION);
   }
 
-  private static MethodVariant tracking(String kind, int n) {
-    return gossip(
-        "gradient tracking " + kind,
-        topology(kind, n),
-        length -> new GradientTracking(length, Precision.FLOAT64),
-        DIMENSION);
+  private static MethodVariant tracking(int n) {
+    LongFunction<PeerAlgorithm> method = length -> new GradientTracking(length, Precision.FLOAT64);
+    return gossip(TRACKING, topology("ring", n), method, DIMENSION);
   }
 
   private static MethodVariant sgp(int n, int averagings) {

@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -99,30 +101,27 @@ public final class PipelineTimes {
     double four = costs.get(QUEUES.indexOf(4));
     return new ExperimentResult(
         List.of(
-            Claim.of(
+            new Claim(
                 "Ouroboros takes 6 instead of 12 time units a batch with 4 stages",
-                near(ouroboros, 6) && near(flush, 12),
-                "%.2f instead of %.2f",
-                ouroboros,
-                flush),
-            Claim.of(
+                text("%.2f instead of %.2f", ouroboros, flush),
+                near(ouroboros, 6) && near(flush, 12)),
+            new Claim(
                 "DSP has 4 times the throughput with 4 stages, less its recomputation",
-                near(flush / ideal, 4) && near(flush / dsp, 3),
-                "%.2f times if repeated forward passes are not counted, %.2f times with them",
-                flush / ideal,
-                flush / dsp),
-            Claim.of(
+                text(
+                    "%.2f times if repeated forward passes are not counted, %.2f times with them",
+                    flush / ideal, flush / dsp),
+                near(flush / ideal, 4) && near(flush / dsp, 3)),
+            new Claim(
                 "weight stashing, which repeats nothing, has 4 times the throughput",
-                near(flush / stash, 4),
-                "%.2f times",
-                flush / stash),
-            Claim.of(
+                text("%.2f times", flush / stash),
+                near(flush / stash, 4)),
+            new Claim(
                 "a stage that is slow at times costs DSP less than 10 % with queues of 4, and more"
                     + " with queues of 1",
-                four < 10 && one > four,
-                "%.1f %% with 4, %.1f %% with 1; it is any of the stages, at random",
-                four,
-                one)),
+                text(
+                    "%.1f %% with 4, %.1f %% with 1; it is any of the stages, at random",
+                    four, one),
+                four < 10 && one > four)),
         List.of(times, queues),
         List.of());
   }

@@ -1,6 +1,7 @@
 package org.estafette.lab.experiment;
 
 import java.util.List;
+import java.util.function.BiFunction;
 import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.peer.GraphView;
@@ -58,18 +59,15 @@ record QuadraticPeers(
     return simulator(simulation, (incarnation, x) -> PairwiseWorker.starting(plan, graph, x, seed));
   }
 
-  private interface Factory {
-    Peer create(int incarnation, FlatVector x);
-  }
-
-  private PeerSimulator simulator(SimulationPlan simulation, Factory factory) {
+  private PeerSimulator simulator(
+      SimulationPlan simulation, BiFunction<Integer, FlatVector, Peer> factory) {
     int length = Math.toIntExact(MethodVariant.LENGTH);
     VectorPool pool = VectorPool.unbounded("simulated", Precision.FLOAT64, length);
     ReferenceTrainer trainer = new ReferenceTrainer(length, task.gradients(0, 0), t -> rate);
     return new PeerSimulator(
         simulation,
         (slot, incarnation) -> {
-          Peer peer = factory.create(incarnation, Float64Vector.zeros(length));
+          Peer peer = factory.apply(incarnation, Float64Vector.zeros(length));
           return new SimulatedWorkerParts<>(
               peer,
               new FifoQueue(QueueOptions.of(256, 1)),

@@ -71,11 +71,7 @@ public final class RelayCifar implements Experiment {
   private final ImageSource images;
   private final String source;
 
-  /**
-   * A method on its graph.
-   *
-   * @param main whether the claims are about it
-   */
+  /** A method on its graph; {@code main} is whether the claims are about it. */
   private record Variant(
       String name,
       boolean main,
@@ -100,8 +96,6 @@ public final class RelayCifar implements Experiment {
       String method, double alpha, double mean, double worst, double loss, Series curve) {}
 
   /**
-   * The size of a run.
-   *
    * @param channels of the network's blocks
    * @param batch images of a step
    * @param rounds steps of each worker
@@ -109,11 +103,7 @@ public final class RelayCifar implements Experiment {
    */
   private record Size(List<Integer> channels, int batch, int rounds, int batches) {}
 
-  /**
-   * The experiment on these images.
-   *
-   * @param source description of the images
-   */
+  /** {@code source} describes the images. */
   public RelayCifar(Device device, ImageSource images, String source) {
     this.device = device;
     this.images = images;
@@ -153,7 +143,12 @@ public final class RelayCifar implements Experiment {
       for (Variant variant : compared(N)) {
         // The claims concern the first two; the others run only at the smallest α.
         if (variant.main() || (!effort.quick() && alpha == ALPHAS[ALPHAS.length - 1])) {
-          all.add(train(variant, data, alpha, size, effort, progress));
+          Measurement m = train(variant, data, alpha, size, effort);
+          all.add(m);
+          progress.line(
+              text(
+                  "%s: accuracy %.1f %%, worst worker %.1f %%",
+                  m.curve().name(), m.mean(), m.worst()));
         }
       }
     }
@@ -172,7 +167,8 @@ public final class RelayCifar implements Experiment {
             GraphView.relay(relay),
             RELAY_RATE * kappa,
             length -> new RelaySgd(Fill.START, length, Precision.FLOAT32)),
-        new Variant(GOSSIP, true, ring, RATE, RelayCifar::dpSgd),
+        new Variant(
+            GOSSIP, true, ring, RATE, length -> new DpSgd(length, Precision.FLOAT32, false)),
         new Variant(
             "quasi-global momentum ring",
             false,
@@ -187,17 +183,8 @@ public final class RelayCifar implements Experiment {
             length -> new D2(length, Precision.FLOAT32, true)));
   }
 
-  private static PeerAlgorithm dpSgd(long length) {
-    return new DpSgd(length, Precision.FLOAT32, false);
-  }
-
   private Measurement train(
-      Variant variant,
-      ImageDataset data,
-      double alpha,
-      Size size,
-      Effort effort,
-      Progress progress) {
+      Variant variant, ImageDataset data, double alpha, Size size, Effort effort) {
     ConvNetConfig config = new ConvNetConfig(data.form(), size.channels(), 8, data.classes());
     // One trainer for all: SGD keeps nothing between rounds. It steps at rate 1 times the schedule.
     double[] rate = {variant.rate()};
@@ -227,14 +214,26 @@ public final class RelayCifar implements Experiment {
               methods, variant.graph(), PeerPlan.Pace.SYNCHRONOUS, work, MessageLoss.NONE, start)) {
         for (int t = 1; t <= size.rounds(); t++) {
           double left = (size.rounds() - t + 1) / (0.25 * size.rounds());
-          rate[0] = variant.rate() * Math.max(0.1, Math.min(1, left));
+          rate[0] = variant.rate() * Math.clamp(left, 0.1, 1);
           run.round();
           if (t % Math.max(1, size.rounds() / 6) == 0 && t < size.rounds()) {
             rounds.add((double) t);
             accuracies.add(accuracy(trainer, run.parameters(t % N), size.batches()));
           }
         }
-        return measured(name, variant, alpha, run, trainer, size, rounds, accuracies, progress);
+        double sum = 0;
+        double worst = 100;
+        double loss = 0;
+        for (int i = 0; i < N; i++) {
+          double accuracy = accuracy(trainer, run.parameters(i), size.batches());
+          sum += accuracy;
+          worst = Math.min(worst, accuracy);
+          loss += trainer.score(Math.min(4, size.batches())).loss() / N;
+        }
+        rounds.add((double) size.rounds());
+        accuracies.add(sum / N);
+        Series curve = new Series(name, rounds, accuracies);
+        return new Measurement(variant.name(), alpha, sum / N, worst, loss, curve);
       }
     }
   }
@@ -242,32 +241,6 @@ public final class RelayCifar implements Experiment {
   private static double accuracy(DeviceTrainer trainer, FlatVector x, int batches) {
     trainer.load(x);
     return 100 * trainer.score(batches).accuracy();
-  }
-
-  private static Measurement measured(
-      String name,
-      Variant variant,
-      double alpha,
-      LockStep run,
-      DeviceTrainer trainer,
-      Size size,
-      List<Double> rounds,
-      List<Double> accuracies,
-      Progress progress) {
-    double sum = 0;
-    double worst = 100;
-    double loss = 0;
-    for (int i = 0; i < N; i++) {
-      double accuracy = accuracy(trainer, run.parameters(i), size.batches());
-      sum += accuracy;
-      worst = Math.min(worst, accuracy);
-      loss += trainer.score(Math.min(4, size.batches())).loss() / N;
-    }
-    rounds.add((double) size.rounds());
-    accuracies.add(sum / N);
-    progress.line(text("%s: accuracy %.1f %%, worst worker %.1f %%", name, sum / N, worst));
-    return new Measurement(
-        variant.name(), alpha, sum / N, worst, loss, new Series(name, rounds, accuracies));
   }
 
   private static List<Claim> claims(List<Measurement> all) {

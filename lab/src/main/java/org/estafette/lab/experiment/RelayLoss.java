@@ -52,14 +52,12 @@ public final class RelayLoss implements Experiment {
       levels.put(c.name(), byLoss);
       progress.line(line.toString());
     }
-    List<Claim> claims = new ArrayList<>();
-    claims(levels, claims);
-    exact(effort, progress, claims);
+    List<Claim> claims = claims(levels, withoutNoise(task, effort, progress));
     return new ExperimentResult(
         claims, List.of(table(levels, losses, seeds)), List.of(figure(levels)));
   }
 
-  private static void claims(Map<String, Map<Double, Level>> levels, List<Claim> claims) {
+  private static List<Claim> claims(Map<String, Map<Double, Level>> levels, double withoutNoise) {
     double none = error(levels, MethodVariant.HOLD, 0);
     double hold = error(levels, MethodVariant.HOLD, 0.1);
     double previous = error(levels, MethodVariant.PREVIOUS, 0.1);
@@ -69,46 +67,38 @@ public final class RelayLoss implements Experiment {
     double gossip = error(levels, MethodVariant.GOSSIP, 0.1);
     double d2 = error(levels, MethodVariant.D2_RING, 0.1);
     double tracking = error(levels, MethodVariant.TRACKING, 0.1);
-    claims.add(
+    double apart = Math.sqrt(of(levels, MethodVariant.GRADIENTS, 0.1).distance2());
+    double together = Math.sqrt(of(levels, MethodVariant.HOLD, 0.1).distance2());
+    return List.of(
         new Claim(
             "9. 10 % lost: hold stays within 2 times the error without loss",
-            text("%.2f times (%.1e)", hold / none, hold), hold <= 2 * none));
-    claims.add(
+            text("%.2f times (%.1e)", hold / none, hold), hold <= 2 * none),
         new Claim(
             "9. 10 % lost: hold < previous < half ≈ count (within a third) ≪ start (20 times)",
             text("%.1e < %.1e < %.1e ≈ %.1e ≪ %.1e", hold, previous, half, count, start),
             hold < previous
                 && previous < half
                 && Math.abs(count / half - 1) <= 1.0 / 3
-                && start >= 20 * half));
-    claims.add(
+                && start >= 20 * half),
         new Claim(
             "9. 10 % lost: D² and gradient tracking are 10 times worse than plain gossip",
             text("%.1e and %.1e against %.1e", d2, tracking, gossip),
-            d2 >= 10 * gossip && tracking >= 10 * gossip));
-    double apart = Math.sqrt(of(levels, MethodVariant.GRADIENTS, 0.1).distance2());
-    double together = Math.sqrt(of(levels, MethodVariant.HOLD, 0.1).distance2());
-    claims.add(
+            d2 >= 10 * gossip && tracking >= 10 * gossip),
         new Claim(
             "9. 10 % lost: RelaySGD/Grad leaves its workers 5 times farther apart than hold does",
             text("root mean square distance %.2f against %.2f", apart, together),
-            apart >= 5 * together));
+            apart >= 5 * together),
+        new Claim(
+            "9. without noise hold converges to 1e-15 even if 30 % of the messages are lost",
+            text("error %.1e after 1000 rounds", withoutNoise), withoutNoise < 1e-15));
   }
 
   /** Without noise, hold still reaches the optimum. */
-  private static void exact(Effort effort, Progress progress, List<Claim> claims) {
-    RandomQuadratics task = QuadraticsSpec.paper(N, 1, effort.seed()).generate();
-    MethodVariant hold =
-        MethodVariant.losing(N).stream()
-            .filter(c -> c.name().equals(MethodVariant.HOLD))
-            .findFirst()
-            .orElseThrow();
-    Level level = hold.level(task, RATE, 0, 0.3, 500, 1, effort.seed());
-    progress.line(text("hold without noise, 30 %% lost: %.1e", level.error()));
-    claims.add(
-        new Claim(
-            "9. without noise hold converges to 1e-15 even if 30 % of the messages are lost",
-            text("error %.1e after 1000 rounds", level.error()), level.error() < 1e-15));
+  private static double withoutNoise(RandomQuadratics task, Effort effort, Progress progress) {
+    double error =
+        MethodVariant.holding(N).level(task, RATE, 0, 0.3, 500, 1, effort.seed()).error();
+    progress.line(text("hold without noise, 30 %% lost: %.1e", error));
+    return error;
   }
 
   private static double error(Map<String, Map<Double, Level>> levels, String name, double lost) {
@@ -120,43 +110,23 @@ public final class RelayLoss implements Experiment {
   }
 
   private static Table table(Map<String, Map<Double, Level>> levels, double[] losses, int seeds) {
-    List<String> headers = new ArrayList<>(List.of("method"));
+    Columns<String> columns = new Columns<>(levels.keySet()).add("method", name -> name);
     for (double p : losses) {
-      headers.add(text("error, %.0f %% lost", 100 * p));
-      headers.add(text("Ξ², %.0f %% lost", 100 * p));
+      columns.add(text("error, %.0f %% lost", 100 * p), name -> error(levels, name, p));
+      columns.add(text("Ξ², %.0f %% lost", 100 * p), name -> of(levels, name, p).distance2());
     }
-    List<List<Object>> rows = new ArrayList<>();
-    levels.forEach((name, byLoss) -> {
-      List<Object> row = new ArrayList<>(List.of(name));
-      byLoss
-          .values()
-          .forEach(l -> {
-            row.add(l.error());
-            row.add(l.distance2());
-          });
-      rows.add(row);
-    });
-    return new Table(
+    return columns.table(
         "loss",
         text(
             "Mean error of rounds 1001 to 1500, n=%d, σ=%.1f, ζ²=1, rate 0.05 (RelaySGD 0.05·κ), %d"
                 + " seeds",
-            N, SIGMA, seeds),
-        headers,
-        rows);
+            N, SIGMA, seeds));
   }
 
   private static Figure figure(Map<String, Map<Double, Level>> levels) {
     List<Series> series = new ArrayList<>();
-    levels.forEach((name, byLoss) -> {
-      List<Double> x = new ArrayList<>();
-      List<Double> y = new ArrayList<>();
-      byLoss.forEach((p, l) -> {
-        x.add(100 * p);
-        y.add(l.error());
-      });
-      series.add(new Series(name, x, y));
-    });
+    levels.forEach((name, byLoss) ->
+        series.add(Series.of(name, byLoss.keySet(), p -> 100 * p, p -> error(levels, name, p))));
     return new Figure(
         "Error against lost messages", "messages lost, %", "f(x̄) − f*", false, true, series);
   }

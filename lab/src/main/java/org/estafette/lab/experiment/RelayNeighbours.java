@@ -147,32 +147,27 @@ public final class RelayNeighbours implements Experiment {
   }
 
   private static List<Claim> claims(List<Row> rows) {
-    List<Claim> claims = new ArrayList<>();
-
     double[] measured = column(rows, Row::rate);
     double byNeighbours = rankCorrelation(column(rows, Row::neighbours), measured);
     double byGap = rankCorrelation(column(rows, Row::gap), measured);
-    claims.add(
+    double steps = rankCorrelation(column(rows, Row::neighbours), column(rows, Row::step));
+    Row star = named(rows, "star");
+    Row ring = named(rows, "ring");
+    return List.of(
         new Claim(
             "effective neighbours rank the graphs as their measured speed does (rank correlation"
                 + " at least 0.9)",
             text("%.3f", byNeighbours),
-            byNeighbours >= 0.9));
-    claims.add(
+            byNeighbours >= 0.9),
         new Claim(
             "the spectral gap ranks them less accurately",
             text("%.3f", byGap),
-            byGap < byNeighbours));
-    double steps = rankCorrelation(column(rows, Row::neighbours), column(rows, Row::step));
-    claims.add(
+            byGap < byNeighbours),
         new Claim(
             "more effective neighbours allow a larger learning rate (rank correlation at least"
                 + " 0.8)",
             text("%.3f", steps),
-            steps >= 0.8));
-    Row star = named(rows, "star");
-    Row ring = named(rows, "ring");
-    claims.add(
+            steps >= 0.8),
         new Claim(
             "the star has the larger gap, the ring more effective neighbours, and the ring is"
                 + " faster",
@@ -187,7 +182,6 @@ public final class RelayNeighbours implements Experiment {
             star.gap() > ring.gap()
                 && star.neighbours() < ring.neighbours()
                 && star.rate() < ring.rate()));
-    return claims;
   }
 
   private static Row named(List<Row> rows, String graph) {
@@ -241,7 +235,6 @@ public final class RelayNeighbours implements Experiment {
 
   private static Figure figure(List<Row> rows) {
     List<Row> sorted = rows.stream().sorted(Comparator.comparingDouble(Row::neighbours)).toList();
-    List<Double> x = sorted.stream().map(Row::neighbours).toList();
     return new Figure(
         "Speed at the best learning rate against effective neighbours",
         "effective neighbours n_W(γ)",
@@ -249,12 +242,13 @@ public final class RelayNeighbours implements Experiment {
         false,
         true,
         List.of(
-            new Series("measured r", x, sorted.stream().map(Row::rate).toList()),
-            new Series("predicted r", x, sorted.stream().map(r -> r.predicted().rate()).toList()),
-            new Series("best learning rate", x, sorted.stream().map(Row::step).toList()),
-            new Series(
+            Series.of("measured r", sorted, Row::neighbours, Row::rate),
+            Series.of("predicted r", sorted, Row::neighbours, r -> r.predicted().rate()),
+            Series.of("best learning rate", sorted, Row::neighbours, Row::step),
+            Series.of(
                 "predicted learning rate",
-                x,
-                sorted.stream().map(r -> r.predicted().stepSize()).toList())));
+                sorted,
+                Row::neighbours,
+                r -> r.predicted().stepSize())));
   }
 }

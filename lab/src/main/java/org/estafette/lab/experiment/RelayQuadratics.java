@@ -1,8 +1,12 @@
 package org.estafette.lab.experiment;
 
 import static org.estafette.lab.experiment.ExperimentResult.text;
+import static org.estafette.lab.experiment.MethodVariant.GOSSIP;
+import static org.estafette.lab.experiment.MethodVariant.TRACKING;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +19,6 @@ import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.lab.quadratic.QuadraticsSpec;
 import org.estafette.lab.quadratic.RandomQuadratics;
-import org.estafette.notice.Texts;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.spectrum.Spectrum;
 
@@ -39,8 +42,6 @@ public final class RelayQuadratics implements Experiment {
   private static final String CHAIN = "RelaySGD chain";
   private static final String TREE = "RelaySGD binary tree";
   private static final String STAR = "RelaySGD star";
-  private static final String GOSSIP = "DP-SGD ring";
-  private static final String TRACKING = "gradient tracking ring";
 
   /** Tuned rounds: n, then method, then ζ². */
   private static final class Tuned {
@@ -53,7 +54,11 @@ public final class RelayQuadratics implements Experiment {
     }
 
     int of(int n, String method, double zeta2) {
-      return Objects.requireNonNull(of(n, method).get(zeta2)).atLeast(LIMIT);
+      return search(n, method, zeta2).atLeast(LIMIT);
+    }
+
+    LearningRateSearch search(int n, String method, double zeta2) {
+      return Objects.requireNonNull(of(n, method).get(zeta2));
     }
 
     Map<String, Map<Double, LearningRateSearch>> of(int n) {
@@ -64,17 +69,27 @@ public final class RelayQuadratics implements Experiment {
       return Objects.requireNonNull(of(n).get(method));
     }
 
+    Series curve(int n, String method) {
+      // ζ² = 0 has no place on a logarithmic axis.
+      return Series.of(
+          method,
+          of(n, method).entrySet(),
+          e -> e.getKey() == 0 ? ZERO : e.getKey(),
+          e -> e.getValue().reached() ? e.getValue().rounds() : Double.NaN);
+    }
+
     /** (max − min)/min of the rounds over ζ². */
     double variation(int n, String method) {
-      int max = 0;
-      int min = Integer.MAX_VALUE;
-      for (LearningRateSearch t : of(n, method).values()) {
-        max = Math.max(max, t.atLeast(LIMIT));
-        min = Math.min(min, t.atLeast(LIMIT));
-      }
-      return (max - min) / (double) min;
+      IntSummaryStatistics rounds =
+          of(n, method).values().stream().mapToInt(t -> t.atLeast(LIMIT)).summaryStatistics();
+      return (rounds.getMax() - rounds.getMin()) / (double) rounds.getMin();
     }
   }
+
+  // Each run collects its results in an instance of its own.
+  private final List<Claim> claims = new ArrayList<>();
+  private final List<Table> tables = new ArrayList<>();
+  private final List<Figure> figures = new ArrayList<>();
 
   @Override
   public String name() {
@@ -89,21 +104,22 @@ public final class RelayQuadratics implements Experiment {
 
   @Override
   public ExperimentResult run(Effort effort, Progress progress) {
+    return new RelayQuadratics().measure(effort, progress);
+  }
+
+  private ExperimentResult measure(Effort effort, Progress progress) {
     int[] sizes = {8, 16, 32};
     double[] zetas = effort.quick() ? new double[] {0, 1} : new double[] {0, 0.01, 0.1, 1, 10};
     Tuned rounds = tune(sizes, zetas, effort, progress);
-    List<Claim> claims = new ArrayList<>();
-    List<Table> tables = new ArrayList<>();
-    List<Figure> figures = new ArrayList<>();
-    claims(rounds, sizes, zetas, claims);
+    claims(rounds, sizes, zetas);
     for (int n : sizes) {
       tables.add(table(rounds, n, zetas));
       figures.add(figure(rounds, n));
     }
     int n = sizes[sizes.length - 1];
-    plateaus(n, effort, progress, claims, tables, figures);
-    noise(n, effort, progress, claims, tables);
-    d2Stability(effort, progress, claims, tables);
+    plateaus(n, effort, progress);
+    noise(n, effort, progress);
+    d2Stability(effort, progress);
     return new ExperimentResult(claims, tables, figures);
   }
 
@@ -116,7 +132,7 @@ public final class RelayQuadratics implements Experiment {
           LearningRateSearch t =
               LearningRateSearch.median(c, tasks(c, n, zeta2, effort), TARGET, LIMIT);
           rounds.put(n, c.name(), zeta2, t);
-          line.append(t.reached() ? " " + t.rounds() : " >" + LIMIT);
+          line.append(" ").append(cell(t));
         }
         progress.line(line.toString());
       }
@@ -132,23 +148,25 @@ public final class RelayQuadratics implements Experiment {
         .toList();
   }
 
-  private static void claims(Tuned rounds, int[] sizes, double[] zetas, List<Claim> claims) {
+  private void claim(String text, String measured, boolean holds) {
+    claims.add(new Claim(text, measured, holds));
+  }
+
+  private void claims(Tuned rounds, int[] sizes, double[] zetas) {
     int n = sizes[sizes.length - 1];
     for (String method : List.of(CHAIN, TREE, STAR)) {
       double allowed = 0.15;
       double seen = rounds.variation(n, method);
-      claims.add(
-          new Claim(
-              text("2. %s, n=%d: rounds vary by at most %.0f %% with ζ²", method, n, 100 * allowed),
-              text("%.1f %%", 100 * seen),
-              seen <= allowed + 1e-9));
+      claim(
+          text("2. %s, n=%d: rounds vary by at most %.0f %% with ζ²", method, n, 100 * allowed),
+          text("%.1f %%", 100 * seen),
+          seen <= allowed + 1e-9);
     }
     double small = rounds.variation(sizes[0], CHAIN);
-    claims.add(
-        new Claim(
-            text("2. %s, n=%d: and by at most 30 %%", CHAIN, sizes[0]),
-            text("%.1f %%", 100 * small),
-            small <= 0.3 + 1e-9));
+    claim(
+        text("2. %s, n=%d: and by at most 30 %%", CHAIN, sizes[0]),
+        text("%.1f %%", 100 * small),
+        small <= 0.3 + 1e-9);
     double gossip = Double.POSITIVE_INFINITY;
     double tracking = Double.POSITIVE_INFINITY;
     for (double zeta2 : zetas) {
@@ -158,87 +176,59 @@ public final class RelayQuadratics implements Experiment {
         tracking = Math.min(tracking, rounds.of(n, TRACKING, zeta2) / chain);
       }
     }
-    claims.add(
-        new Claim(
-            text(
-                "3. n=%d, ζ² ≥ 0.1: RelaySGD chain needs 20 times fewer rounds than DP-SGD ring",
-                n),
-            text("at least %.1f times fewer", gossip),
-            gossip >= 20));
-    claims.add(
-        new Claim(
-            text("3. n=%d, ζ² ≥ 0.1: and 3 times fewer than gradient tracking on the ring", n),
-            text("at least %.1f times fewer", tracking),
-            tracking >= 3));
+    claim(
+        text("3. n=%d, ζ² ≥ 0.1: RelaySGD chain needs 20 times fewer rounds than DP-SGD ring", n),
+        text("at least %.1f times fewer", gossip),
+        gossip >= 20);
+    claim(
+        text("3. n=%d, ζ² ≥ 0.1: and 3 times fewer than gradient tracking on the ring", n),
+        text("at least %.1f times fewer", tracking),
+        tracking >= 3);
     double free = rounds.of(n, CHAIN, 0) / (double) rounds.of(n, GOSSIP, 0);
     double margin = 5;
-    claims.add(
-        new Claim(
-            text(
-                "4. n=%d, ζ² = 0: DP-SGD ring is %.0f times faster than RelaySGD chain", n, margin),
-            text("%.1f times", free),
-            free >= margin));
+    claim(
+        text("4. n=%d, ζ² = 0: DP-SGD ring is %.0f times faster than RelaySGD chain", n, margin),
+        text("%.1f times", free),
+        free >= margin);
     int chain = rounds.of(n, CHAIN, 0);
     int tree = rounds.of(n, TREE, 0);
     int star = rounds.of(n, STAR, 0);
-    claims.add(
-        new Claim(
-            text("5. n=%d: rounds grow with the longest delay: chain > binary tree > star", n),
-            chain + " > " + tree + " > " + star,
-            chain > tree && tree > star));
+    claim(
+        text("5. n=%d: rounds grow with the longest delay: chain > binary tree > star", n),
+        chain + " > " + tree + " > " + star,
+        chain > tree && tree > star);
     for (int s = 1; s < sizes.length; s++) {
       double growth = rounds.of(sizes[s], CHAIN, 0) / (double) rounds.of(sizes[s - 1], CHAIN, 0);
-      claims.add(
-          new Claim(
-              text(
-                  "5. from n=%d to n=%d the chain's rounds grow 1.6 to 2.4 times",
-                  sizes[s - 1], sizes[s]),
-              text("%.2f times", growth),
-              growth >= 1.6 && growth <= 2.4));
+      claim(
+          text(
+              "5. from n=%d to n=%d the chain's rounds grow 1.6 to 2.4 times",
+              sizes[s - 1], sizes[s]),
+          text("%.2f times", growth),
+          growth >= 1.6 && growth <= 2.4);
     }
   }
 
   private static Table table(Tuned rounds, int n, double[] zetas) {
-    List<String> headers = new ArrayList<>(List.of("method"));
+    Columns<String> columns = new Columns<>(rounds.of(n).keySet()).add("method", method -> method);
     for (double zeta2 : zetas) {
-      headers.add("rounds ζ²=" + number(zeta2));
-      headers.add("rate ζ²=" + number(zeta2));
+      columns.add("rounds ζ²=" + number(zeta2), method -> cell(rounds.search(n, method, zeta2)));
+      columns.add("rate ζ²=" + number(zeta2), method -> rounds.search(n, method, zeta2).rate());
     }
-    List<List<Object>> rows = new ArrayList<>();
-    rounds
-        .of(n)
-        .forEach((method, byZeta) -> {
-          List<Object> row = new ArrayList<>(List.of(method));
-          for (LearningRateSearch t : byZeta.values()) {
-            row.add(t.reached() ? (Object) t.rounds() : ">" + LIMIT);
-            row.add(t.rate());
-          }
-          rows.add(row);
-        });
-    return new Table(
+    return columns.table(
         "rounds-n" + n,
-        Texts.format(
+        text(
             "Rounds to 1e-6 at the best rate of 2^(k/4), k = −44 … 8, n=%d (RelaySGD: median of"
                 + " five instances)",
-            n),
-        headers,
-        rows);
+            n));
+  }
+
+  private static Object cell(LearningRateSearch search) {
+    return search.reached() ? (Object) search.rounds() : ">" + LIMIT;
   }
 
   private static Figure figure(Tuned rounds, int n) {
-    List<Series> series = new ArrayList<>();
-    rounds
-        .of(n)
-        .forEach((method, byZeta) -> {
-          List<Double> x = new ArrayList<>();
-          List<Double> y = new ArrayList<>();
-          byZeta.forEach((zeta2, t) -> {
-            // ζ² = 0 has no place on a logarithmic axis.
-            x.add(zeta2 == 0 ? ZERO : zeta2);
-            y.add(t.reached() ? t.rounds() : Double.NaN);
-          });
-          series.add(new Series(method, x, y));
-        });
+    List<Series> series =
+        rounds.of(n).keySet().stream().map(method -> rounds.curve(n, method)).toList();
     return new Figure(
         "Rounds to 1e-6, n=" + n + " (gaps: not within " + LIMIT + ")",
         "heterogeneity ζ² (0 is drawn at " + ZERO + ")",
@@ -249,13 +239,7 @@ public final class RelayQuadratics implements Experiment {
   }
 
   /** Without noise DP-SGD plateaus at an error proportional to ζ²; RelaySGD converges. */
-  private static void plateaus(
-      int n,
-      Effort effort,
-      Progress progress,
-      List<Claim> claims,
-      List<Table> tables,
-      List<Figure> figures) {
+  private void plateaus(int n, Effort effort, Progress progress) {
     RandomQuadratics little = QuadraticsSpec.paper(n, 1, effort.seed()).generate();
     RandomQuadratics heterogeneous = QuadraticsSpec.paper(n, 10, effort.seed()).generate();
     List<List<Object>> rows = new ArrayList<>();
@@ -263,10 +247,7 @@ public final class RelayQuadratics implements Experiment {
     double worst = 0;
     boolean falls = true;
     for (MethodVariant c : MethodVariant.gossips(n)) {
-      double[] at = new double[PLATEAU_RATES.length];
-      for (int r = 0; r < PLATEAU_RATES.length; r++) {
-        at[r] = error(c, little, PLATEAU_RATES[r]);
-      }
+      double[] at = Arrays.stream(PLATEAU_RATES).map(rate -> error(c, little, rate)).toArray();
       double ratio = error(c, heterogeneous, PLATEAU_RATES[0]) / at[0];
       worst = Math.max(worst, Math.abs(ratio / 10 - 1));
       falls &= at[1] < at[0];
@@ -275,19 +256,17 @@ public final class RelayQuadratics implements Experiment {
           text(
               "n=%d %s: plateau %.2e, %.3f times that at ten times ζ²", n, c.name(), at[0], ratio));
     }
-    claims.add(
-        new Claim(
-            text(
-                "6. n=%d: DP-SGD's error at rate 0.1 plateaus in proportion to ζ² on every graph,"
-                    + " within 5 %%",
-                n),
-            text("ten times ζ²: at worst %.2f %% off ten times the error", 100 * worst),
-            worst <= 0.05));
-    claims.add(
-        new Claim(
-            text("6. n=%d: and falls with the learning rate", n),
-            falls ? "lower at 0.05 than at 0.1 on every graph" : "not lower on every graph",
-            falls));
+    claim(
+        text(
+            "6. n=%d: DP-SGD's error at rate 0.1 plateaus in proportion to ζ² on every graph,"
+                + " within 5 %%",
+            n),
+        text("ten times ζ²: at worst %.2f %% off ten times the error", 100 * worst),
+        worst <= 0.05);
+    claim(
+        text("6. n=%d: and falls with the learning rate", n),
+        falls ? "lower at 0.05 than at 0.1 on every graph" : "not lower on every graph",
+        falls);
     double max = 0;
     for (MethodVariant c : MethodVariant.relays(n)) {
       double rate = PLATEAU_RATES[0] * c.correction();
@@ -296,13 +275,12 @@ public final class RelayQuadratics implements Experiment {
       rows.add(List.of(c.name() + ", rate 0.1·κ", error(c, little, rate), Double.NaN, Double.NaN));
       series.add(curve(c, little, rate));
     }
-    claims.add(
-        new Claim(
-            text(
-                "6. n=%d, ζ² = 10: RelaySGD does not plateau: error below 1e-20 after %d rounds",
-                n, PLATEAU_ROUNDS),
-            text("%.1e", max),
-            max < 1e-20));
+    claim(
+        text(
+            "6. n=%d, ζ² = 10: RelaySGD does not plateau: error below 1e-20 after %d rounds",
+            n, PLATEAU_ROUNDS),
+        text("%.1e", max),
+        max < 1e-20);
     for (MethodVariant c : MethodVariant.gossips(n)) {
       series.add(curve(c, little, PLATEAU_RATES[0]));
     }
@@ -345,8 +323,7 @@ public final class RelayQuadratics implements Experiment {
   }
 
   /** With gradient noise all methods plateau; RelaySGD at 0.1·κ matches all-reduce at 0.1. */
-  private static void noise(
-      int n, Effort effort, Progress progress, List<Claim> claims, List<Table> tables) {
+  private void noise(int n, Effort effort, Progress progress) {
     int seeds = effort.quick() ? 4 : 16;
     RandomQuadratics task = QuadraticsSpec.paper(n, 0, effort.seed()).generate();
     List<List<Object>> rows = new ArrayList<>();
@@ -363,27 +340,25 @@ public final class RelayQuadratics implements Experiment {
       double ratio = level / reference;
       chain = i == 0 ? level : chain;
       rows.add(List.of(c.name(), level, ratio));
-      claims.add(
-          new Claim(
-              text(
-                  "7. n=%d, σ=%.1f: %s at 0.1·κ plateaus within %.2f times all-reduce at 0.1",
-                  n, SIGMA, c.name(), margins[i] + slack),
-              text("%.3f times", ratio),
-              ratio <= margins[i] + slack));
+      claim(
+          text(
+              "7. n=%d, σ=%.1f: %s at 0.1·κ plateaus within %.2f times all-reduce at 0.1",
+              n, SIGMA, c.name(), margins[i] + slack),
+          text("%.3f times", ratio),
+          ratio <= margins[i] + slack);
       progress.line(text("n=%d %s with noise: %.3f times all-reduce", n, c.name(), ratio));
       i++;
     }
     MethodVariant first = MethodVariant.relays(n).getFirst();
     double doubled = plateau(first, task, 2 * SIGMA, seeds, effort.seed());
     double growth = doubled / chain;
-    claims.add(
-        new Claim(
-            text(
-                "7. n=%d: the plateau is proportional to σ²: four times as high at twice the noise,"
-                    + " within 5 %%",
-                n),
-            text("%s: %.3f times", first.name(), growth),
-            Math.abs(growth / 4 - 1) <= 0.05));
+    claim(
+        text(
+            "7. n=%d: the plateau is proportional to σ²: four times as high at twice the noise,"
+                + " within 5 %%",
+            n),
+        text("%s: %.3f times", first.name(), growth),
+        Math.abs(growth / 4 - 1) <= 0.05);
     tables.add(
         new Table(
             "noise",
@@ -398,8 +373,7 @@ public final class RelayQuadratics implements Experiment {
   }
 
   /** D² diverges if W has an eigenvalue below −1/3; with (W + I)/2 it does not. */
-  private static void d2Stability(
-      Effort effort, Progress progress, List<Claim> claims, List<Table> tables) {
+  private void d2Stability(Effort effort, Progress progress) {
     RandomQuadratics task = QuadraticsSpec.paper(D2_WORKERS, 1, effort.seed()).generate();
     List<List<Object>> rows = new ArrayList<>();
     for (String kind : List.of("torus", "hypercube", "social")) {
@@ -408,13 +382,12 @@ public final class RelayQuadratics implements Experiment {
               .smallest();
       double plain = d2Error(MethodVariant.d2(kind, D2_WORKERS, false), task);
       double lazy = d2Error(MethodVariant.d2(kind, D2_WORKERS, true), task);
-      claims.add(
-          new Claim(
-              text(
-                  "8. D² on the %s, n=%d, rate 0.1: diverges; with (W + I)/2 it converges",
-                  kind, D2_WORKERS),
-              text("λ_min %.2f: error %.1e; with (W + I)/2 %.1e", smallest, plain, lazy),
-              !(plain < 1e6) && lazy < 1e-12));
+      claim(
+          text(
+              "8. D² on the %s, n=%d, rate 0.1: diverges; with (W + I)/2 it converges",
+              kind, D2_WORKERS),
+          text("λ_min %.2f: error %.1e; with (W + I)/2 %.1e", smallest, plain, lazy),
+          !(plain < 1e6) && lazy < 1e-12);
       rows.add(List.of(kind, smallest, plain, lazy));
       progress.line(text("D² on the %s: %.1e, lazy %.1e", kind, plain, lazy));
     }

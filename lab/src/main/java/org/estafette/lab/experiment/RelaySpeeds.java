@@ -5,6 +5,7 @@ import static org.estafette.lab.experiment.RelayQuadratics.number;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.relay.Fill;
@@ -34,8 +35,7 @@ public final class RelaySpeeds implements Experiment {
   /** RelaySGD moves slower by about the mean delay at the same rate. */
   private static final double RELAY_RATE = 0.3;
 
-  private record Measurement(
-      String name, double zeta2, Series error, double last, double distance2) {}
+  private record Measurement(double zeta2, Series error, double last, double distance2) {}
 
   @Override
   public String name() {
@@ -62,11 +62,7 @@ public final class RelaySpeeds implements Experiment {
 
   /** Seconds per step, from 1 to 4: the last worker is four times slower than the first. */
   private static List<Double> speeds() {
-    List<Double> seconds = new ArrayList<>();
-    for (int i = 0; i < N; i++) {
-      seconds.add(1 + 3.0 * i / (N - 1));
-    }
-    return seconds;
+    return IntStream.range(0, N).mapToObj(i -> 1 + 3.0 * i / (N - 1)).toList();
   }
 
   private static SimulationPlan simulation(Effort effort) {
@@ -127,7 +123,7 @@ public final class RelaySpeeds implements Experiment {
     double last = sum / late;
     progress.line(text("%s: mean error %.1e over the last quarter", name, last));
     return new Measurement(
-        name, zeta2, new Series(name, times, errors), last, simulator.consensusDistance2());
+        zeta2, new Series(name, times, errors), last, simulator.consensusDistance2());
   }
 
   private static List<Claim> claims(List<Measurement> all) {
@@ -157,7 +153,7 @@ public final class RelaySpeeds implements Experiment {
             N, DELAY, 100 * LOST, horizon),
         List.of("method", "ζ²", "error", "Ξ² at the end"),
         all.stream()
-            .<List<Object>>map(s -> List.of(s.name(), s.zeta2(), s.last(), s.distance2()))
+            .<List<Object>>map(s -> List.of(s.error().name(), s.zeta2(), s.last(), s.distance2()))
             .toList());
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.lab.quadratic;
 
+import java.util.Arrays;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 import org.estafette.notice.Require;
@@ -130,9 +131,7 @@ public record QuadraticsSpec(
 
   private static double[] normal(RandomStream random, int d) {
     double[] v = new double[d];
-    for (int k = 0; k < d; k++) {
-      v[k] = random.nextGaussian();
-    }
+    Arrays.setAll(v, _ -> random.nextGaussian());
     return v;
   }
 

@@ -6,7 +6,6 @@ import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.notice.Require;
-import org.estafette.notice.Texts;
 import org.hipparchus.linear.ArrayRealVector;
 import org.hipparchus.linear.BlockRealMatrix;
 import org.hipparchus.linear.CholeskyDecomposition;
@@ -74,17 +73,15 @@ public final class RandomQuadratics {
         b.length);
     int d = a[0][0].length;
     for (int i = 0; i < a.length; i++) {
-      if (a[i].length != b[i].length) {
-        throw new IllegalArgumentException(
-            Texts.format(
-                "worker %d: rows of A=%d, length of b=%d (expected equal)",
-                i, a[i].length, b[i].length));
-      }
+      Require.argument(
+          a[i].length == b[i].length,
+          "worker %d: rows of A=%d, length of b=%d (expected equal)",
+          i,
+          a[i].length,
+          b[i].length);
       for (double[] row : a[i]) {
-        if (row.length != d) {
-          throw new IllegalArgumentException(
-              Texts.format("worker %d: row of %d columns (expected %d)", i, row.length, d));
-        }
+        Require.argument(
+            row.length == d, "worker %d: row of %d columns (expected %d)", i, row.length, d);
       }
     }
     double[][] hessians = new double[a.length][d * d];
@@ -152,13 +149,9 @@ public final class RandomQuadratics {
 
   /** The problem restricted to some workers, such as the survivors of a failure. */
   public RandomQuadratics only(int... workers) {
-    double[][] h = new double[workers.length][];
-    double[][] c = new double[workers.length][];
-    for (int i = 0; i < workers.length; i++) {
-      h[i] = hessians[workers[i]];
-      c[i] = offsets[workers[i]];
-    }
-    return new RandomQuadratics(h, c);
+    return new RandomQuadratics(
+        Arrays.stream(workers).mapToObj(i -> hessians[i]).toArray(double[][]::new),
+        Arrays.stream(workers).mapToObj(i -> offsets[i]).toArray(double[][]::new));
   }
 
   private void gradient(int worker, double[] x, double[] into) {

@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import org.estafette.lab.experiment.ClaimsExperiment;
 import org.estafette.lab.experiment.ExperimentResult;
@@ -37,20 +39,18 @@ final class Compression {
     double speedup = speedup(runs, runs.cells().getLast());
     List<Claim> goals =
         List.of(
-            Claim.ofGoal(
-                "at most 0.01 of float32's bytes, both ways", bytes <= 0.01, "%.4f", bytes),
-            Claim.ofGoal(
+            Claim.goal(
+                "at most 0.01 of float32's bytes, both ways", text("%.4f", bytes), bytes <= 0.01),
+            Claim.goal(
                 "a validation loss at most 1 % higher after the same tokens",
-                above <= 1,
-                "%.3f against %.3f: %+.1f %%",
-                runs.mean(STRONGEST).loss(),
-                runs.mean(NONE).loss(),
-                above),
-            Claim.ofGoal(
+                text(
+                    "%.3f against %.3f: %+.1f %%",
+                    runs.mean(STRONGEST).loss(), runs.mean(NONE).loss(), above),
+                above <= 1),
+            Claim.goal(
                 "float32's final loss reached at least 20 times faster",
-                speedup >= 20,
-                Double.isNaN(speedup) ? "not reached" : "%.1f times",
-                speedup));
+                text(Double.isNaN(speedup) ? "not reached" : "%.1f times", speedup),
+                speedup >= 20));
     return new ExperimentResult(goals, List.of(table(runs)), figure(runs));
   }
 

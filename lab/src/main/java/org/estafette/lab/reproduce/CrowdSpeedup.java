@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,15 +12,15 @@ import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.lab.experiment.Columns;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
-import org.estafette.notice.Texts;
+import org.estafette.lab.reproduce.LinkRuns.Speedups;
 
 /**
  * The speedup of up to 256 unequal machines: the time that the fastest needs alone for their final
@@ -89,7 +91,7 @@ final class CrowdSpeedup implements Experiment {
                   .max()
                   .orElseThrow();
           Objects.requireNonNull(speedups.get(row)).add(best);
-          progress.line(Texts.format("%s, seed %d: speedup %.2f", row, seed, best));
+          progress.line(text("%s, seed %d: speedup %.2f", row, seed, best));
         });
       }
     }
@@ -130,7 +132,7 @@ final class CrowdSpeedup implements Experiment {
               VirtualRun::loss);
       best.put(sequences, setting);
       progress.line(
-          Texts.format(
+          text(
               "one machine, %,d sequences: batch %d, rate %.2g",
               sequences, setting.batch(), setting.rate()));
     }
@@ -187,11 +189,12 @@ final class CrowdSpeedup implements Experiment {
         .toList();
   }
 
+  private static Speedups of(Map<Row, List<Double>> speedups, Row row) {
+    return new Speedups(Objects.requireNonNull(speedups.get(row)), Map.of());
+  }
+
   private static double mean(Map<Row, List<Double>> speedups, Row row) {
-    return Objects.requireNonNull(speedups.get(row)).stream()
-        .mapToDouble(s -> s)
-        .average()
-        .orElseThrow();
+    return of(speedups, row).mean();
   }
 
   private static Claim claim(Map<Row, List<Double>> speedups) {
@@ -201,46 +204,36 @@ final class CrowdSpeedup implements Experiment {
             .min(Comparator.comparingDouble(row -> mean(speedups, row)))
             .orElseThrow();
     double least = mean(speedups, worst);
-    return Claim.ofGoal(
+    return Claim.goal(
         "with free links, every crowd and strategy has a speedup of at least " + LEAST_SPEEDUP,
-        least >= LEAST_SPEEDUP,
-        "at worst %.2f (%s)",
-        least,
-        worst);
+        text("at worst %.2f (%s)", least, worst),
+        least >= LEAST_SPEEDUP);
   }
 
   private static Table table(Map<Row, List<Double>> speedups) {
-    List<List<Object>> rows = new ArrayList<>();
-    speedups.forEach((row, seeds) ->
-        rows.add(
-            List.of(
-                row.crowd().name(),
-                row.crowd().totalSpeed(),
-                row.method(),
-                mean(speedups, row),
-                seeds.stream()
-                    .map(s -> Texts.format("%.2f", s))
-                    .collect(Collectors.joining(", ")))));
-    return new Table(
-        "crowds",
-        "A GPT of one layer, "
-            + Crowd.WIDTH
-            + " wide, with a context of 32 and a batch of 1; the bound is one optimizer with the"
-            + " whole crowd's batch, at its best rate",
-        List.of("machines", "sum of speeds", "method", "speedup", "each seed"),
-        rows);
+    return new Columns<>(speedups.keySet())
+        .add("machines", row -> row.crowd().name())
+        .add("sum of speeds", row -> row.crowd().totalSpeed())
+        .add("method", Row::method)
+        .add("speedup", row -> mean(speedups, row))
+        .add("each seed", row -> of(speedups, row).toString())
+        .table(
+            "crowds",
+            "A GPT of one layer, "
+                + Crowd.WIDTH
+                + " wide, with a context of 32 and a batch of 1; the bound is one optimizer with"
+                + " the whole crowd's batch, at its best rate");
   }
 
   private static Figure figure(List<Integer> sizes, Map<Row, List<Double>> speedups) {
     List<Series> curves =
         Stream.of("async", BOUND, "gossip", DILOCO, "relay")
             .map(method ->
-                new Series(
+                Series.of(
                     method,
-                    sizes.stream().map(Integer::doubleValue).toList(),
-                    sizes.stream()
-                        .map(size -> mean(speedups, new Row(Crowd.mixed(size), method)))
-                        .toList()))
+                    sizes,
+                    Integer::doubleValue,
+                    size -> mean(speedups, new Row(Crowd.mixed(size), method))))
             .toList();
     return new Figure(
         "Speeds from 1/30 to 1, on links that cost no time",

@@ -1,7 +1,6 @@
 package org.estafette.lab.reproduce;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -126,14 +125,10 @@ final class FineTunes<O> implements AutoCloseable {
   }
 
   private FineTunePlan plan(RunParts parts) {
-    try {
-      if (digest == null) {
-        digest = BaseSettings.digest(parts.config());
-      }
-      return FineTunePlan.of(parts).with(digest);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (digest == null) {
+      digest = Uncheck.get(() -> BaseSettings.digest(parts.config()));
     }
+    return FineTunePlan.of(parts).with(digest);
   }
 
   /**
@@ -150,15 +145,11 @@ final class FineTunes<O> implements AutoCloseable {
   }
 
   private CompletableFuture<O> begin(String label, FineTunePlan plan, Path file) {
-    try {
-      Optional<O> before = kept.read(file);
-      before.ifPresent(outcome -> progress.line(label + outcome + " (kept from before)"));
-      return before
-          .map(CompletableFuture::completedFuture)
-          .orElseGet(() -> CompletableFuture.supplyAsync(() -> simulate(label, plan, file), pool));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Optional<O> before = Uncheck.get(() -> kept.read(file));
+    before.ifPresent(outcome -> progress.line(label + outcome + " (kept from before)"));
+    return before
+        .map(CompletableFuture::completedFuture)
+        .orElseGet(() -> CompletableFuture.supplyAsync(() -> simulate(label, plan, file), pool));
   }
 
   private O simulate(String label, FineTunePlan plan, Path file) {

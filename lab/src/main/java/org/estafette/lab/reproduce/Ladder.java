@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,13 +48,12 @@ final class Ladder {
     Claim claim() {
       End our = VirtualRun.await(ours);
       End their = VirtualRun.await(theirs);
-      return Claim.ofGoal(
+      return Claim.goal(
           links.work() + ", seed " + seed + ": a lower loss than the rival's in about its time",
-          our.loss() < their.loss() && our.seconds() <= EQUAL_TIME * their.seconds(),
-          "%.3f against %.3f, in %.2f of its time",
-          our.loss(),
-          their.loss(),
-          our.seconds() / their.seconds());
+          text(
+              "%.3f against %.3f, in %.2f of its time",
+              our.loss(), their.loss(), our.seconds() / their.seconds()),
+          our.loss() < their.loss() && our.seconds() <= EQUAL_TIME * their.seconds());
     }
   }
 
@@ -82,13 +83,8 @@ final class Ladder {
       }
       // A run of the largest model takes eighty times as long as one of the smallest.
       for (long seed : i == 0 ? runs.seeds() : runs.seeds(1)) {
-        pairs.add(
-            new Pair(
-                links,
-                seed,
-                tuned,
-                runs.start(links, Map.of(), seed),
-                runs.start(links, tuned, seed)));
+        Future<End> ours = runs.start(links, Map.of(), seed);
+        pairs.add(new Pair(links, seed, tuned, ours, runs.start(links, tuned, seed)));
       }
     }
     Table table =

@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -61,13 +63,10 @@ final class LinkMethods {
       PublishedMethod best =
           Collections.max(methods, Comparator.comparingDouble(m -> mean(started, m)));
       claims.add(
-          Claim.ofGoal(
+          Claim.goal(
               links + ": the default is at least as soon as each published method",
-              ours.mean() >= mean(started, best),
-              "%.2f against %.2f for %s",
-              ours.mean(),
-              mean(started, best),
-              best.title));
+              text("%.2f against %.2f for %s", ours.mean(), mean(started, best), best.title),
+              ours.mean() >= mean(started, best)));
     }
     Table table =
         new Table(

@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -10,7 +12,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.estafette.lab.experiment.Columns;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.Experiment.Progress;
@@ -20,6 +24,7 @@ import org.estafette.lab.experiment.ExperimentResult.Figure;
 import org.estafette.lab.experiment.ExperimentResult.Series;
 import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.lab.reproduce.LinkCase.Line;
+import org.estafette.lab.reproduce.LinkRuns.Speedups;
 import org.jspecify.annotations.Nullable;
 
 /** The speedup of unequal machines by the bandwidth of their lines. */
@@ -77,6 +82,10 @@ final class LinkSpeedup {
   }
 
   private record Row(LinkCase links, Way way) {
+    String tuned(Speedups result) {
+      return way.rival == null ? "" : way.rival.describe(links, result.settings());
+    }
+
     @Override
     public String toString() {
       return links + ", " + way.title;
@@ -97,10 +106,10 @@ final class LinkSpeedup {
 
   private static ExperimentResult measure(LinkRuns runs, Effort effort, Progress progress) {
     Workload usual = effort.quick() ? Workload.tiny(250) : Workload.usual(2000);
-    Map<Row, LinkRuns.Speedups> results = new LinkedHashMap<>();
+    Map<Row, Speedups> results = new LinkedHashMap<>();
     List<Claim> claims = new ArrayList<>();
     LoneMachine tuned = LoneMachine.tuned(runs, usual);
-    Map<Row, Future<LinkRuns.Speedups>> started = new LinkedHashMap<>();
+    Map<Row, Future<Speedups>> started = new LinkedHashMap<>();
     for (Row row : effort.quick() ? quickRows(usual) : rows(usual)) {
       LinkCase links = row.links();
       LoneMachine alone = row.way() == Way.SHORT ? LoneMachine.untuned(runs, links.work()) : tuned;
@@ -114,17 +123,13 @@ final class LinkSpeedup {
     claims.add(neverWorse(results));
     claims.add(fasterIsNeverSlower(results));
     if (!effort.quick()) {
-      goals(usual)
-          .forEach((row, goal) -> {
-            double mean = mean(results, row);
-            claims.add(Claim.ofGoal(row + ": " + goal, mean >= goal, "%.2f", mean));
-          });
+      claims.addAll(goals(usual, results));
       claims.add(twiceEqualWork(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), results));
       double error = tuned.error(runs.seeds());
       claims.add(
-          Claim.ofGoal(
+          Claim.goal(
               "interpolating the lone machine's time errs by less than 3 %",
-              error < MOST_ERROR, "at most %.1f %%", 100 * error));
+              text("at most %.1f %%", 100 * error), error < MOST_ERROR));
     }
     return new ExperimentResult(claims, List.of(table(results)), List.of(figure(usual, results)));
   }
@@ -173,32 +178,33 @@ final class LinkSpeedup {
     return rows;
   }
 
-  private static Map<Row, Double> goals(Workload usual) {
-    Map<Row, Double> goals = new LinkedHashMap<>();
-    BiConsumer<LinkCase, Double> goal =
-        (links, least) -> goals.put(new Row(links, Way.DEFAULT), least);
-    goal.accept(new LinkCase(LinkCase.FOUR, Line.GIGABIT, usual), 2.1);
-    goal.accept(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual), 2.0);
-    goal.accept(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual, true), 2.0);
-    goal.accept(new LinkCase(LinkCase.FOUR, Line.HOME, usual), 1.9);
-    goal.accept(new LinkCase(LinkCase.SIXTEEN, Line.GIGABIT, usual), 4.6);
-    goal.accept(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), 4.0);
-    goal.accept(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual, true), 3.0);
-    return goals;
+  private static List<Claim> goals(Workload usual, Map<Row, Speedups> results) {
+    BiFunction<LinkCase, Double, Claim> goal =
+        (links, least) -> {
+          Row row = new Row(links, Way.DEFAULT);
+          double mean = mean(results, row);
+          return Claim.goal(row + ": " + least, text("%.2f", mean), mean >= least);
+        };
+    return List.of(
+        goal.apply(new LinkCase(LinkCase.FOUR, Line.GIGABIT, usual), 2.1),
+        goal.apply(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual), 2.0),
+        goal.apply(new LinkCase(LinkCase.FOUR, Line.OFFICE, usual, true), 2.0),
+        goal.apply(new LinkCase(LinkCase.FOUR, Line.HOME, usual), 1.9),
+        goal.apply(new LinkCase(LinkCase.SIXTEEN, Line.GIGABIT, usual), 4.6),
+        goal.apply(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual), 4.0),
+        goal.apply(new LinkCase(LinkCase.SIXTEEN, Line.OFFICE, usual, true), 3.0));
   }
 
-  private static Claim twiceEqualWork(LinkCase links, Map<Row, LinkRuns.Speedups> results) {
+  private static Claim twiceEqualWork(LinkCase links, Map<Row, Speedups> results) {
     double ours = mean(results, new Row(links, Way.DEFAULT));
     double theirs = mean(results, new Row(links, Way.EQUAL_WORK));
-    return Claim.ofGoal(
+    return Claim.goal(
         links + ": twice the speedup of DiLoCo with equal work on its best subset",
-        ours >= 2 * theirs,
-        "%.2f against %.2f",
-        ours,
-        theirs);
+        text("%.2f against %.2f", ours, theirs),
+        ours >= 2 * theirs);
   }
 
-  private static Claim fasterIsNeverSlower(Map<Row, LinkRuns.Speedups> results) {
+  private static Claim fasterIsNeverSlower(Map<Row, Speedups> results) {
     double most = 0;
     Row worst = null;
     for (Row row : results.keySet()) {
@@ -214,64 +220,46 @@ final class LinkSpeedup {
         }
       }
     }
-    return Claim.ofGoal(
+    return Claim.goal(
         "no line gains more than a faster one, beyond chance",
-        most <= CHANCE,
-        "at most %.2f times as much (%s)",
-        most,
-        Objects.requireNonNull(worst));
+        text("at most %.2f times as much (%s)", most, Objects.requireNonNull(worst)),
+        most <= CHANCE);
   }
 
-  private static double mean(Map<Row, LinkRuns.Speedups> results, Row row) {
-    return Objects.requireNonNull(results.get(row)).mean();
+  private static Speedups of(Map<Row, Speedups> results, Row row) {
+    return Objects.requireNonNull(results.get(row));
   }
 
-  private static Claim neverWorse(Map<Row, LinkRuns.Speedups> results) {
+  private static double mean(Map<Row, Speedups> results, Row row) {
+    return of(results, row).mean();
+  }
+
+  private static Claim neverWorse(Map<Row, Speedups> results) {
     Row worst =
         results.keySet().stream()
             .filter(row -> row.way().rival == null)
             .min(Comparator.comparingDouble(row -> mean(results, row)))
             .orElseThrow();
-    return Claim.ofGoal(
+    return Claim.goal(
         "the default has at least " + LEAST_SPEEDUP + ", also among guests and in short runs",
-        mean(results, worst) >= LEAST_SPEEDUP,
-        "at worst %.2f (%s)",
-        mean(results, worst),
-        worst);
+        text("at worst %.2f (%s)", mean(results, worst), worst),
+        mean(results, worst) >= LEAST_SPEEDUP);
   }
 
-  private static Table table(Map<Row, LinkRuns.Speedups> results) {
-    List<List<Object>> rows = new ArrayList<>();
-    results.forEach((row, speedups) -> {
-      LinkCase links = row.links();
-      PublishedMethod rival = row.way().rival;
-      rows.add(
-          List.of(
-              links.crowd().name(),
-              links.line().toString(),
-              links.guests() ? "guests" : "members",
-              links.work().steps(),
-              row.way().title,
-              speedups.mean(),
-              speedups.toString(),
-              rival == null ? "" : rival.describe(links, speedups.settings())));
-    });
-    return new Table(
-        "links",
-        "The speedup over the fastest machine alone",
-        List.of(
-            "machines",
-            "Mbit/s up and down",
-            "the others are",
-            "steps",
-            "method",
-            "speedup",
-            "each seed",
-            "tuned settings"),
-        rows);
+  private static Table table(Map<Row, Speedups> results) {
+    return new Columns<>(results.keySet())
+        .add("machines", row -> row.links().crowd().name())
+        .add("Mbit/s up and down", row -> row.links().line().toString())
+        .add("the others are", row -> row.links().guests() ? "guests" : "members")
+        .add("steps", row -> row.links().work().steps())
+        .add("method", row -> row.way().title)
+        .add("speedup", row -> mean(results, row))
+        .add("each seed", row -> of(results, row).toString())
+        .add("tuned settings", row -> row.tuned(of(results, row)))
+        .table("links", "The speedup over the fastest machine alone");
   }
 
-  private static Figure figure(Workload usual, Map<Row, LinkRuns.Speedups> results) {
+  private static Figure figure(Workload usual, Map<Row, Speedups> results) {
     List<Series> curves = new ArrayList<>();
     BiConsumer<String, Function<Line, Row>> draw =
         (name, row) -> {
@@ -279,10 +267,11 @@ final class LinkSpeedup {
               LINES.stream().filter(line -> results.containsKey(row.apply(line))).toList();
           if (!lines.isEmpty()) {
             curves.add(
-                new Series(
+                Series.of(
                     name,
-                    lines.stream().map(line -> (double) line.up()).toList(),
-                    lines.stream().map(line -> mean(results, row.apply(line))).toList()));
+                    lines,
+                    line -> (double) line.up(),
+                    line -> mean(results, row.apply(line))));
           }
         };
     for (Crowd crowd : List.of(LinkCase.SIXTY_FOUR, LinkCase.SIXTEEN, LinkCase.FOUR)) {

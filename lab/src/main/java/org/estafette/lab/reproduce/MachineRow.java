@@ -89,6 +89,11 @@ enum MachineRow {
     return title;
   }
 
+  /** Whether it is on the curve of equal machines with the usual links. */
+  boolean isEqual() {
+    return this == TWO || this == FOUR || this == EIGHT;
+  }
+
   int machines() {
     return 1 + speeds.size();
   }

@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
@@ -21,7 +23,6 @@ import org.estafette.lab.experiment.ExperimentResult.Table;
 import org.estafette.lab.reproduce.MachineTrial.Gain;
 import org.estafette.lab.reproduce.MachineTrial.Result;
 import org.estafette.lab.reproduce.TimeAlone.Limit;
-import org.estafette.notice.Texts;
 
 /** The claims, tables and chart of {@link MachineSpeedup}. */
 final class MachineTable {
@@ -29,8 +30,6 @@ final class MachineTable {
   static final int STEPS_OF_GPUS = 2000;
 
   private static final double NEVER_LATER = 0.98;
-  private static final Set<MachineRow> EQUAL =
-      Set.of(MachineRow.TWO, MachineRow.FOUR, MachineRow.EIGHT);
 
   /** A row at one length, with a trial for each seed. */
   record Line(MachineRow row, int steps, List<Result> trials) {
@@ -77,7 +76,7 @@ final class MachineTable {
     boolean more = has(gains, Limit.AT_LEAST);
     boolean less = has(gains, Limit.AT_MOST);
     String sign = more && less ? "≈ " : more ? "≥ " : less ? "≤ " : "";
-    return sign + Texts.format("%.2f", speedups(gains).getAverage());
+    return sign + text("%.2f", speedups(gains).getAverage());
   }
 
   static Stream<Claim> claims(Line line) {
@@ -93,13 +92,12 @@ final class MachineTable {
             .mapToDouble(trial -> trial.gain().run().seconds() / trial.usual().seconds())
             .max()
             .orElseThrow();
-    return Claim.ofGoal(
-        Texts.format(
+    return Claim.goal(
+        text(
             "%s, %,d steps: in no seed more than 1/%s of the time of one machine",
             line.row().title(), line.steps(), NEVER_LATER),
-        longest <= 1 / NEVER_LATER,
-        "at most %.3f of it",
-        longest);
+        text("at most %.3f of it", longest),
+        longest <= 1 / NEVER_LATER);
   }
 
   private static double goal(Line line) {
@@ -131,14 +129,17 @@ final class MachineTable {
     double speedup = speedups(line.gains()).getAverage();
     boolean boundKnown = !line.bounds().isEmpty() && !has(line.bounds(), Limit.AT_LEAST);
     boolean nearBound = boundKnown && speedup >= ofBound * speedups(line.bounds()).getAverage();
-    return Claim.ofGoal(
-        Texts.format(
+    return Claim.goal(
+        text(
             "%s, %,d steps: a mean speedup of at least %s",
             line.row().title(), line.steps(), String.join(", or ", goals)),
-        !has(line.gains(), Limit.AT_MOST) && (speedup >= goal || nearBound),
-        "%s, %s",
-        mean(line.gains()),
-        line.bounds().isEmpty() ? "without a bound" : "and the bound is " + mean(line.bounds()));
+        text(
+            "%s, %s",
+            mean(line.gains()),
+            line.bounds().isEmpty()
+                ? "without a bound"
+                : "and the bound is " + mean(line.bounds())),
+        !has(line.gains(), Limit.AT_MOST) && (speedup >= goal || nearBound));
   }
 
   private static double rounded(double value) {
@@ -164,7 +165,7 @@ final class MachineTable {
         .add("note", line -> line.overfits() ? "alone, a shorter run is as good" : "")
         .table(
             "machines",
-            Texts.format(
+            text(
                 "Speedup, %s; losses on %d held-out chats, and virtual seconds",
                 first.size() == 1 ? "one seed" : "means of " + first.size() + " seeds",
                 first.getFirst().plan().heldOut()));
@@ -202,7 +203,7 @@ final class MachineTable {
   private static List<Figure> figures(List<Line> lines) {
     List<Series> curves = new ArrayList<>();
     lines.stream()
-        .filter(line -> EQUAL.contains(line.row()))
+        .filter(line -> line.row().isEqual())
         .sorted(Comparator.comparing(Line::row))
         .collect(Collectors.groupingBy(Line::steps, TreeMap::new, Collectors.toList()))
         .forEach((steps, equal) -> {

@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
@@ -27,15 +29,14 @@ final class PathComparison {
   private static Claim beats(FileRuns runs, String paths) {
     double loss = runs.mean(paths).loss();
     double dense = runs.mean("dense").loss();
-    return Claim.ofGoal(
+    return Claim.goal(
         paths
             + ", a worker each: a validation loss at least "
             + MARGIN
             + " below that of a dense model of a path's size, whose worker takes as many steps",
-        loss <= dense - MARGIN,
-        "%.3f against %.3f; with all four workers, the dense model reaches %.3f",
-        loss,
-        dense,
-        runs.mean("dense, with all four workers").loss());
+        text(
+            "%.3f against %.3f; with all four workers, the dense model reaches %.3f",
+            loss, dense, runs.mean("dense, with all four workers").loss()),
+        loss <= dense - MARGIN);
   }
 }

@@ -5,11 +5,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.estafette.memory.Layout;
 
 /**
  * A published method for poor links. Each gets Muon and all shards, so that only the exchange
@@ -18,40 +16,11 @@ import org.estafette.memory.Layout;
  * server with an unlimited line stands here. Its rounds, rates and momentum are tuned.
  */
 enum PublishedMethod {
-  DILOCO("DiLoCo", 2, Map.of("strategy", "sync", "outer.rule", "nesterov")),
-  DELAYED_NESTEROV(
-      "delayed Nesterov with DyLU",
-      1,
-      Map.of("strategy", "async", "outer.rule", "delayed-nesterov")),
-  SPARSE_LOCO(
-      "SparseLoCo",
-      0.125,
-      Map.of(
-          "strategy",
-          "sync",
-          "outer.rule",
-          "sgd",
-          "exchange.codec",
-          "top-k",
-          "exchange.step-ahead",
-          "0")),
-  STREAMING_DILOCO(
-      "Streaming DiLoCo",
-      1 / 30.0,
-      Map.of(
-          "strategy",
-          "sync",
-          "outer.rule",
-          "nesterov",
-          "exchange.codec",
-          "fragments",
-          "exchange.fragment-bits",
-          "4",
-          "exchange.step-ahead",
-          "1",
-          "exchange.overlap",
-          "true")),
-  HELOCO("HeLoCo", 1, Map.of("strategy", "async", "outer.rule", HeLoCo.class.getName()));
+  DILOCO("DiLoCo", 2, "sync", "nesterov"),
+  DELAYED_NESTEROV("delayed Nesterov with DyLU", 1, "async", "delayed-nesterov"),
+  SPARSE_LOCO("SparseLoCo", 0.125, "sync", "sgd"),
+  STREAMING_DILOCO("Streaming DiLoCo", 1 / 30.0, "sync", "nesterov"),
+  HELOCO("HeLoCo", 1, "async", HeLoCo.class.getName());
 
   private static final String ROUND = "local-steps.count";
   private static final String MACHINES = "workers.count";
@@ -71,13 +40,14 @@ enum PublishedMethod {
   /** The search begins with rounds of this part of the link's cost. */
   private final double round;
 
-  @SuppressWarnings("ImmutableEnumChecker") // It comes from Map.of.
-  private final Map<String, String> own;
+  private final String strategy;
+  private final String rule;
 
-  PublishedMethod(String title, double round, Map<String, String> own) {
+  PublishedMethod(String title, double round, String strategy, String rule) {
     this.title = title;
     this.round = round;
-    this.own = own;
+    this.strategy = strategy;
+    this.rule = rule;
   }
 
   private List<Axis> axes(LinkCase links) {
@@ -107,64 +77,49 @@ enum PublishedMethod {
     return axes;
   }
 
-  private Map<String, String> fixed(Supplier<Layout> layout) {
-    Map<String, String> settings =
-        new HashMap<>(
-            Map.of(
-                "local-steps.schedule",
-                "dylu",
-                "outer.weight",
-                "1",
-                "exchange.codec",
-                "none",
-                "exchange.overlap",
-                "false",
-                "shards.choice",
-                "least-visited",
-                "simulation.lines.coordinator-upload",
-                "0",
-                "simulation.lines.coordinator-download",
-                "0"));
-    settings.putAll(own);
-    if (this == DILOCO) {
-      settings.put("local-steps.schedule", "fixed");
-    } else if ("sync".equals(own.get("strategy"))) {
+  private Map<String, String> fixed(LinkCase links, LinkRuns runs) {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("strategy", strategy);
+    settings.put("outer.rule", rule);
+    settings.put("outer.weight", this == HELOCO ? "auto" : "1");
+    settings.put("local-steps.schedule", this == DILOCO ? "fixed" : "dylu");
+    settings.put("exchange.codec", "none");
+    settings.put("exchange.overlap", "false");
+    settings.put("shards.choice", "least-visited");
+    settings.put("simulation.lines.coordinator-upload", "0");
+    settings.put("simulation.lines.coordinator-download", "0");
+    if (this != DILOCO && strategy.equals("sync")) {
       // Only this schedule gives synchronous workers steps by speed.
       settings.putAll(Map.of("local-steps.schedule", "by-cost", "local-steps.share", "1"));
     }
-    if (this == HELOCO) {
-      settings.put("outer.weight", "auto");
-      settings.put(
-          "outer.options." + HeLoCo.STARTS, ConfigUtil.quoteString(HeLoCo.starts(layout.get())));
+    if (this == SPARSE_LOCO) {
+      settings.putAll(Map.of("exchange.codec", "top-k", "exchange.step-ahead", "0"));
+    } else if (this == STREAMING_DILOCO) {
+      settings.putAll(Map.of("exchange.codec", "fragments", "exchange.fragment-bits", "4"));
+      settings.putAll(Map.of("exchange.step-ahead", "1", "exchange.overlap", "true"));
+    } else if (this == HELOCO) {
+      String starts = HeLoCo.starts(runs.layout(links));
+      settings.put("outer.options." + HeLoCo.STARTS, ConfigUtil.quoteString(starts));
     }
     return settings;
   }
 
   /** Moves along each axis in turn, for as long as the speedup rises, and returns the settings. */
   Map<String, String> tune(LinkCase links, LinkRuns runs, LoneMachine alone) {
-    List<Axis> axes = axes(links);
-    Map<String, String> best = fixed(() -> runs.layout(links));
-    axes.forEach(axis -> best.putAll(axis.at(axis.first(), links)));
-    return search(axes, best, links, bySpeedup(links, runs, alone));
+    return search(axes(links), fixed(links, runs), links, bySpeedup(links, runs, alone));
   }
 
   /** Takes the settings that were tuned on another line, and searches only the round anew. */
   Map<String, String> retune(
       Map<String, String> tuned, LinkCase links, LinkRuns runs, LoneMachine alone) {
-    Axis round = axes(links).getFirst();
-    Map<String, String> first = new HashMap<>(tuned);
-    first.putAll(round.at(round.first(), links));
-    return search(List.of(round), first, links, bySpeedup(links, runs, alone));
+    return search(List.of(axes(links).getFirst()), tuned, links, bySpeedup(links, runs, alone));
   }
 
   /** Takes the settings that were tuned on another model, and searches only the inner rate anew. */
   Map<String, String> withBestRate(Map<String, String> tuned, LinkCase links, LinkRuns runs) {
-    Axis rate = axes(links).getLast();
-    Map<String, String> first = new HashMap<>(tuned);
-    first.putAll(rate.at(rate.first(), links));
     return search(
-        List.of(rate),
-        first,
+        List.of(axes(links).getLast()),
+        tuned,
         links,
         settings -> -VirtualRun.await(runs.start(links, settings, runs.tuningSeed())).loss());
   }
@@ -176,10 +131,11 @@ enum PublishedMethod {
 
   private static Map<String, String> search(
       List<Axis> axes,
-      Map<String, String> first,
+      Map<String, String> others,
       LinkCase links,
       ToDoubleFunction<Map<String, String>> merit) {
-    Map<String, String> best = new HashMap<>(first);
+    Map<String, String> best = new HashMap<>(others);
+    axes.forEach(axis -> best.putAll(axis.at(axis.first(), links)));
     double most = merit.applyAsDouble(best);
     for (Axis axis : axes) {
       int at = axis.first();

@@ -36,25 +36,23 @@ final class Regions {
                 "ACPD: a server that answers the first half of the workers, sparse both ways, comes"
                     + " within 3 % of the loss of synchronous rounds in at most 0.8 of their time",
                 half, rounds, 0.8),
-            Claim.of("ACPD: and with at most 0.35 of the bytes", bytes <= 0.35, "%.3f", bytes),
+            new Claim(
+                "ACPD: and with at most 0.35 of the bytes", text("%.3f", bytes), bytes <= 0.35),
             near(
                 "Decoupled DiLoCo: a dead worker and one at a tenth of the speed cost only their"
                     + " share of the work, a third more time",
                 quorum,
                 runs.mean("equal workers, a quorum"),
                 1.4),
-            Claim.of(
+            new Claim(
                 "Decoupled DiLoCo: with them, synchronous rounds take at least 5 times as long",
-                slower >= 5,
-                "%.1f",
-                slower),
-            Claim.of(
+                text("%.1f", slower),
+                slower >= 5),
+            new Claim(
                 "radial mean: at the same outer rate, 16 workers reach a loss no higher than 2"
                     + " workers, and 5 % lower than with the plain mean",
-                radial <= 1 && means <= 0.95,
-                "%.3f of the loss of 2 workers, %.3f of the mean's",
-                radial,
-                means));
+                text("%.3f of the loss of 2 workers, %.3f of the mean's", radial, means),
+                radial <= 1 && means <= 0.95));
     Table table =
         runs.columns(runs.cells())
             .add("bytes per token", cell -> runs.mean(cell).bytesPerToken())
@@ -71,7 +69,9 @@ final class Regions {
   private static Claim near(String text, VirtualRun method, VirtualRun other, double maxTime) {
     double loss = method.loss() / other.loss();
     double time = method.seconds() / other.seconds();
-    return Claim.of(
-        text, loss <= 1.03 && time <= maxTime, "%.3f of the loss, %.2f of the time", loss, time);
+    return new Claim(
+        text,
+        text("%.3f of the loss, %.2f of the time", loss, time),
+        loss <= 1.03 && time <= maxTime);
   }
 }

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.lab.experiment.Experiment;
 import org.estafette.lab.experiment.ExperimentResult;
 import org.estafette.training.record.ChartImage;
@@ -26,7 +26,6 @@ public final class ResultFolder {
    * Writes all files and replaces those of an earlier run of the same experiment.
    *
    * @param how how the experiment was run, with the command in backticks
-   * @throws IOException if a file cannot be written
    */
   public static void write(
       Path folder, Experiment experiment, ExperimentResult findings, String how)
@@ -35,8 +34,10 @@ public final class ResultFolder {
     for (ExperimentResult.Table table : findings.tables()) {
       Files.writeString(folder.resolve(table.name() + ".csv"), csv(table));
     }
-    Files.writeString(folder.resolve("tables.md"), tables(experiment, findings, how));
-    Files.writeString(folder.resolve("verdict.md"), verdict(experiment, findings, how));
+    String head = experiment.name() + "\n\n" + experiment.about() + "\n\n" + how + "\n";
+    Files.writeString(folder.resolve("tables.md"), "# " + head + tables(findings));
+    Files.writeString(
+        folder.resolve("verdict.md"), "# Verdict: " + head + "\n" + verdict(findings));
     ObjectMapper json = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
     Map<String, Object> root = new LinkedHashMap<>();
     root.put("experiment", experiment.name());
@@ -56,18 +57,9 @@ public final class ResultFolder {
   }
 
   private static String csv(ExperimentResult.Table table) {
-    List<String> lines = new ArrayList<>();
-    lines.add(table.columns().stream().map(TableCells::csv).collect(Collectors.joining(",")));
-    for (List<Object> row : table.rows()) {
-      lines.add(row.stream().map(TableCells::csv).collect(Collectors.joining(",")));
-    }
-    return String.join("\n", lines) + "\n";
-  }
-
-  private static String tables(Experiment experiment, ExperimentResult findings, String how) {
-    StringBuilder text = new StringBuilder("# " + experiment.name() + "\n\n");
-    text.append(experiment.about()).append("\n\n").append(how).append("\n");
-    return text + tables(findings);
+    return Stream.concat(Stream.of(table.columns()), table.rows().stream())
+        .map(row -> row.stream().map(TableCells::csv).collect(Collectors.joining(",", "", "\n")))
+        .collect(Collectors.joining());
   }
 
   /** All tables in Markdown, each below its title. */
@@ -75,33 +67,28 @@ public final class ResultFolder {
     StringBuilder text = new StringBuilder();
     for (ExperimentResult.Table table : findings.tables()) {
       text.append("\n## ").append(table.title()).append("\n\n");
-      text.append("| ").append(String.join(" | ", table.columns())).append(" |\n");
+      text.append(line(table.columns()));
       text.append("|").append("---|".repeat(table.columns().size())).append("\n");
-      for (List<Object> row : table.rows()) {
-        text.append(
-            row.stream().map(TableCells::text).collect(Collectors.joining(" | ", "| ", " |\n")));
-      }
+      table.rows().forEach(row -> text.append(line(row)));
     }
     return text.toString();
   }
 
-  private static String verdict(Experiment experiment, ExperimentResult findings, String how) {
-    StringBuilder text = new StringBuilder("# Verdict: " + experiment.name() + "\n\n");
-    text.append(experiment.about()).append("\n\n").append(how).append("\n\n");
+  private static String verdict(ExperimentResult findings) {
     if (findings.claims().isEmpty()) {
-      return text + "This experiment tests no claim. See its [measurements](tables.md).\n";
+      return "This experiment tests no claim. See its [measurements](tables.md).\n";
     }
+    StringBuilder text = new StringBuilder();
     text.append(findings.hold() ? "All claims hold.\n\n" : "**Not all claims hold.**\n\n");
     text.append("| | claim | measured |\n|---|---|---|\n");
     for (ExperimentResult.Claim claim : findings.claims()) {
-      text.append("| ")
-          .append(claim.holds() ? claim.verdict() : "**" + claim.verdict() + "**")
-          .append(" | ")
-          .append(claim.text())
-          .append(" | ")
-          .append(claim.measured())
-          .append(" |\n");
+      String verdict = claim.holds() ? claim.verdict() : "**" + claim.verdict() + "**";
+      text.append(line(List.of(verdict, claim.text(), claim.measured())));
     }
     return text.toString();
+  }
+
+  private static String line(List<?> cells) {
+    return cells.stream().map(TableCells::text).collect(Collectors.joining(" | ", "| ", " |\n"));
   }
 }

@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.lab.experiment.Columns;
@@ -41,9 +40,6 @@ record RewardTable(
           MachineRow.JOINS,
           MachineRow.LEAVES,
           MachineRow.GARBAGE);
-
-  private static final Set<MachineRow> EQUAL =
-      Set.of(MachineRow.TWO, MachineRow.FOUR, MachineRow.EIGHT);
 
   /**
    * @param boundSeconds NaN if it was not asked for
@@ -106,7 +102,7 @@ record RewardTable(
   }
 
   private Table search() {
-    return new Columns<>(List.copyOf(searched.entrySet()))
+    return new Columns<>(searched.entrySet())
         .add("batch", tried -> tried.getKey().batch())
         .add("rate", tried -> tried.getKey().rate())
         .add("answers", tried -> Math.round(tried.getValue().answers()))
@@ -118,7 +114,7 @@ record RewardTable(
   private List<Figure> figures(List<Line> lines) {
     List<Line> equal =
         lines.stream()
-            .filter(line -> EQUAL.contains(line.row()))
+            .filter(line -> line.row().isEqual())
             .sorted(Comparator.comparing(Line::row))
             .toList();
     List<Series> curves = new ArrayList<>(List.of(curve("Estafette", equal, this::speedup)));

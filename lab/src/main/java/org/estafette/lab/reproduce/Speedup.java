@@ -1,5 +1,7 @@
 package org.estafette.lab.reproduce;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -125,18 +127,17 @@ final class Speedup {
     List<Claim> claims = new ArrayList<>();
     double muon = trials.stream().mapToDouble(t -> t.speedup(t.adam())).average().orElseThrow();
     claims.add(
-        Claim.ofGoal(
+        Claim.goal(
             "Muon reaches the loss of AdamW at its best rate in at most 0.75 of its steps",
-            muon <= 0.75,
-            "%.2f",
-            muon));
+            text("%.2f", muon),
+            muon <= 0.75));
     for (String cell : cases) {
       Double goal = GOALS.get(cell);
       if (goal != null) {
         double speedup = speedup(cell);
         claims.add(
-            Claim.ofGoal(
-                cell + ": a speedup of at least " + goal, speedup >= goal, "%.2f", speedup));
+            Claim.goal(
+                cell + ": a speedup of at least " + goal, text("%.2f", speedup), speedup >= goal));
       }
     }
     String worst =
@@ -145,12 +146,10 @@ final class Speedup {
             .min(Comparator.comparingDouble(this::speedup))
             .orElseThrow();
     claims.add(
-        Claim.ofGoal(
+        Claim.goal(
             "no strategy is slower with several workers than with the fastest alone",
-            speedup(worst) >= 1,
-            "at worst %.2f (%s)",
-            speedup(worst),
-            worst));
+            text("at worst %.2f (%s)", speedup(worst), worst),
+            speedup(worst) >= 1));
     return claims;
   }
 }

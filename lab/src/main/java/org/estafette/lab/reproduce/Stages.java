@@ -52,15 +52,14 @@ final class Stages {
 
   private static Claim near(FileRuns runs, String cell, int limit) {
     double above = runs.percentAbove(cell, baseline(cell));
-    return Claim.ofGoal(
+    return Claim.goal(
         text(
             "%s: a validation loss at most %d %% above that of %s, after the same tokens",
             cell, limit, baseline(cell)),
-        above <= limit,
-        "%.3f against %.3f: %+.1f %%",
-        runs.mean(cell).loss(),
-        runs.mean(baseline(cell)).loss(),
-        above);
+        text(
+            "%.3f against %.3f: %+.1f %%",
+            runs.mean(cell).loss(), runs.mean(baseline(cell)).loss(), above),
+        above <= limit);
   }
 
   static Claim exactness(FileRuns runs) {
@@ -71,15 +70,14 @@ final class Stages {
             .mapToDouble(i -> Math.abs(chain.get(i) - alone.get(i)))
             .max()
             .orElseThrow();
-    return Claim.ofGoal(
+    return Claim.goal(
         "a flushed chain in float32 has the losses of one machine within 1e-5, for "
             + EXACT_STEPS
             + " steps",
-        worst <= 1e-5,
-        "at most %.1e apart, while the loss falls from %.2f to %.2f",
-        worst,
-        alone.getFirst(),
-        alone.getLast());
+        text(
+            "at most %.1e apart, while the loss falls from %.2f to %.2f",
+            worst, alone.getFirst(), alone.getLast()),
+        worst <= 1e-5);
   }
 
   /**

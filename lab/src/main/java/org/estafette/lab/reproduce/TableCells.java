@@ -20,12 +20,8 @@ final class TableCells {
     }
     double size = Math.abs(d);
     return size >= 1e-3 && size < 1e5
-        ? trimmed(String.format(Locale.ROOT, size >= 100 ? "%.1f" : "%.4f", d))
+        ? String.format(Locale.ROOT, size >= 100 ? "%.1f" : "%.4f", d).replaceFirst("\\.?0*$", "")
         : Texts.format("%.2e", d);
-  }
-
-  private static String trimmed(String digits) {
-    return digits.contains(".") ? digits.replaceAll("0+$", "").replaceAll("\\.$", "") : digits;
   }
 
   /** For programs: all digits; empty for NaN. */

@@ -30,8 +30,6 @@ import org.estafette.training.simulation.SimulatedRun;
 record VirtualRun(
     double loss, double seconds, double bytesPerToken, Series curve, List<Double> trainingLosses) {
   /**
-   * Simulates a run.
-   *
    * @param name of the curve
    * @param settings overrides of the default configuration
    */

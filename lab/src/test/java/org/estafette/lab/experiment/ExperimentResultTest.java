@@ -12,9 +12,9 @@ final class ExperimentResultTest {
 
   @Test
   void onlyAPublishedClaimCanBeRefuted() {
-    ExperimentResult missed = with(ExperimentResult.Claim.ofGoal("twice as fast", false, "1.9"));
+    ExperimentResult missed = with(ExperimentResult.Claim.goal("twice as fast", "1.9", false));
     assertThat(missed.hold()).isFalse();
     assertThat(missed.refutes()).isFalse();
-    assertThat(with(ExperimentResult.Claim.of("twice as fast", false, "1.9")).refutes()).isTrue();
+    assertThat(with(new ExperimentResult.Claim("twice as fast", "1.9", false)).refutes()).isTrue();
   }
 }

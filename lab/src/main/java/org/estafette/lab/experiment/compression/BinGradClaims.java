@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
@@ -19,15 +21,14 @@ final class BinGradClaims implements CompressionClaims {
     double[] even = errors(effort, x -> x);
     double[] skewed = errors(effort, Math::exp);
     return List.of(
-        Claim.of(
+        new Claim(
             "its error is at most that of scaled signs, and clearly smaller where the elements'"
                 + " distribution is skewed",
-            even[0] <= 1.01 * even[1] && skewed[0] <= 0.8 * skewed[1],
-            "per variance %.3f against %.3f for normal, %.3f against %.3f for lognormal elements",
-            even[0],
-            even[1],
-            skewed[0],
-            skewed[1]));
+            text(
+                "per variance %.3f against %.3f for normal, %.3f against %.3f for lognormal"
+                    + " elements",
+                even[0], even[1], skewed[0], skewed[1]),
+            even[0] <= 1.01 * even[1] && skewed[0] <= 0.8 * skewed[1]));
   }
 
   /** Squared errors of both, relative to the elements' variance. */

@@ -36,11 +36,7 @@ public final class Compressors {
     };
   }
 
-  /**
-   * Evenly spaced levels between ± the largest magnitude in a block; unbiased.
-   *
-   * @param levels number of levels
-   */
+  /** So many evenly spaced levels between ± the largest magnitude in a block; unbiased. */
   static Compressor evenLevels(int levels, int block, Uniform random) {
     return (v, call) -> {
       for (int from = 0; from < v.length; from += block) {

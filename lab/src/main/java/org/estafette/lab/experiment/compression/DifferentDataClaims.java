@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.lab.experiment.Experiment.Effort;
@@ -32,14 +34,12 @@ final class DifferentDataClaims implements CompressionClaims {
     double shared =
         task.floor(k -> LossySender.withFeedback(DIMENSION, Compressors.random(KEPT, false, key)));
     return List.of(
-        Claim.of(
+        new Claim(
             "error feedback around learned shifts, and with the same coordinates from all workers,"
                 + " reach the optimum where QSGD and plain error feedback do not",
-            Math.max(shifted, shared) < 1e-20 && Math.min(plain, withFeedback) > 1e-6,
-            "squared distance %.0e and %.0e; QSGD %.1e, error feedback %.1e",
-            shifted,
-            shared,
-            plain,
-            withFeedback));
+            text(
+                "squared distance %.0e and %.0e; QSGD %.1e, error feedback %.1e",
+                shifted, shared, plain, withFeedback),
+            Math.max(shifted, shared) < 1e-20 && Math.min(plain, withFeedback) > 1e-6));
   }
 }

@@ -22,19 +22,13 @@ final class EncodedSender implements Sender {
   private long sent;
 
   /**
-   * A worker's codec.
-   *
    * @param feedback whether to use error feedback, regardless of the codec's default
    */
   EncodedSender(
       CodecProvider codec, Map<String, ?> options, boolean feedback, Layout layout, int slot) {
-    this.encoder =
-        PushEncoder.of(
-                codec,
-                new CodecProvider.Request(
-                        layout, 0, OptionValues.of(codec.methodInfo().options(), options))
-                    .with(feedback))
-            .orElseThrow();
+    OptionValues values = OptionValues.of(codec.methodInfo().options(), options);
+    CodecProvider.Request request = new CodecProvider.Request(layout, 0, values).with(feedback);
+    this.encoder = PushEncoder.of(codec, request).orElseThrow();
     this.slot = slot;
     this.vector = Float32Vector.allocate(layout.length());
   }

@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.codec.TopKProvider;
@@ -26,12 +28,10 @@ final class ErrorFeedbackClaims implements CompressionClaims {
                 DIMENSION,
                 Compressors.random(KEPT, true, CounterRandom.key(effort.seed(), 20, k))));
     return List.of(
-        Claim.of(
+        new Claim(
             "on heterogeneous data, top-k gets 10 times closer to the optimum than unbiased"
                 + " compression to the same number of elements",
-            10 * withFeedback <= random,
-            "squared distance %.1e against %.1e",
-            withFeedback,
-            random));
+            text("squared distance %.1e against %.1e", withFeedback, random),
+            10 * withFeedback <= random));
   }
 }

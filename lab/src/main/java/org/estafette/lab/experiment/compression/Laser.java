@@ -27,11 +27,7 @@ final class Laser {
   private double[] factor;
   private int steps;
 
-  /**
-   * Creates the workers.
-   *
-   * @param key of first factor and noise
-   */
+  /** The {@code key} gives the first factor and the noise. */
   Laser(MatrixSlice matrix, int workers, NoisyChannel channel, long key) {
     this.matrix = matrix;
     this.channel = channel;
@@ -43,11 +39,7 @@ final class Laser {
     }
   }
 
-  /**
-   * Exchanges gradients.
-   *
-   * @param into receives the update that all workers apply
-   */
+  /** {@code into} receives the update that all workers apply. */
   void exchange(List<? extends FlatVector> gradients, FlatVector into) {
     boolean left = steps % 2 == 0;
     int rank = matrix.rank();

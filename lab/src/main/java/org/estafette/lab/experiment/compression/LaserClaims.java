@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -45,16 +47,12 @@ final class LaserClaims implements CompressionClaims {
     double[] middle = losses.get(1);
     double[] strong = losses.get(2);
     return List.of(
-        Claim.of(
+        new Claim(
             "beats uncompressed gradients at a transmit power of 100 and 1,000, but not at 10,000",
-            weak[0] < weak[1] && middle[0] < middle[1] && strong[0] > strong[1],
-            "relative loss %.2g against %.2g, %.2g against %.2g, %.2g against %.2g",
-            weak[0],
-            weak[1],
-            middle[0],
-            middle[1],
-            strong[0],
-            strong[1]));
+            text(
+                "relative loss %.2g against %.2g, %.2g against %.2g, %.2g against %.2g",
+                weak[0], weak[1], middle[0], middle[1], strong[0], strong[1]),
+            weak[0] < weak[1] && middle[0] < middle[1] && strong[0] > strong[1]));
   }
 
   private static BiConsumer<Float64Vector, Float64Vector> uncompressed(

@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.peer.GraphView;
@@ -33,12 +35,11 @@ final class LessBitClaims implements CompressionClaims {
     double uncompressed = ring.rounds(1, 0.8);
     double quarters = ring.rounds(4, 0.3) / 4.0;
     return List.of(
-        Claim.of(
+        new Claim(
             "neighbours that send a quarter of the parameters at a time reach the same optimum with"
                 + " 1.5 times fewer numbers",
-            uncompressed < LIMIT && uncompressed >= 1.5 * quarters,
-            "%.2f",
-            uncompressed / quarters));
+            text("%.2f", uncompressed / quarters),
+            uncompressed < LIMIT && uncompressed >= 1.5 * quarters));
   }
 
   private static final class Ring {

@@ -66,7 +66,6 @@ final class MatrixRegression {
   }
 
   private double gradient(int worker, long step, Float64Vector x, Float64Vector gradient) {
-    gradient.fill(0);
     double[] at = x.toArray();
     double[] sum = new double[truth.length];
     double[] input = new double[COLUMNS];
@@ -87,9 +86,7 @@ final class MatrixRegression {
         }
       }
     }
-    for (int i = 0; i < sum.length; i++) {
-      gradient.set(i, sum[i]);
-    }
+    gradient.copyFrom(Float64Vector.of(sum));
     return loss;
   }
 }

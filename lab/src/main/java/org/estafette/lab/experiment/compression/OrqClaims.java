@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,31 +21,21 @@ final class OrqClaims implements CompressionClaims {
 
   @Override
   public List<Claim> measure(Effort effort) {
-    Float64Vector v = Samples.normal(SAMPLES, effort.seed());
+    Float64Vector v = Samples.drawn(SAMPLES, effort.seed(), x -> x);
     long key = CounterRandom.key(effort.seed(), 26);
     List<Claim> claims = new ArrayList<>();
     for (int levels : new int[] {3, 5, 9}) {
+      Map<String, Integer> options = Map.of("orq-levels", levels);
+      Layout layout = Layout.of("v", SAMPLES);
+      Compressor evenly = Compressors.evenLevels(levels, BLOCK, Compressors.Uniform.of(key));
       double placed =
-          Samples.error(
-              v,
-              new EncodedSender(
-                  new OrqProvider(),
-                  Map.of("orq-levels", levels),
-                  false,
-                  Layout.of("v", SAMPLES),
-                  0));
-      double even =
-          Samples.error(
-              v,
-              LossySender.plain(
-                  SAMPLES, Compressors.evenLevels(levels, BLOCK, Compressors.Uniform.of(key))));
+          Samples.error(v, new EncodedSender(new OrqProvider(), options, false, layout, 0));
+      double even = Samples.error(v, LossySender.plain(SAMPLES, evenly));
       claims.add(
-          Claim.of(
+          new Claim(
               "a smaller error than " + levels + " evenly spaced levels",
-              placed < even,
-              "%.3f against %.3f per variance of normal elements",
-              placed,
-              even));
+              text("%.3f against %.3f per variance of normal elements", placed, even),
+              placed < even));
     }
     return claims;
   }

@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.Map;
 import org.estafette.lab.experiment.Experiment.Effort;
@@ -20,18 +22,16 @@ final class PowerSgdClaims implements CompressionClaims {
     double withoutFeedback = task.best(k -> sender(false, k));
     first.send(Float64Vector.zeros(MatrixRegression.LAYOUT.length()), 0);
     return List.of(
-        Claim.of(
+        new Claim(
             "rank 2 with error feedback ends within 3 % of exact gradients, at 12 % of their size",
-            rank2 <= 1.03 * exact,
-            "relative loss %.5f against %.5f, at %.1f %% of the bytes",
-            rank2,
-            exact,
-            100 * first.share()),
-        Claim.of(
+            text(
+                "relative loss %.5f against %.5f, at %.1f %% of the bytes",
+                rank2, exact, 100 * first.share()),
+            rank2 <= 1.03 * exact),
+        new Claim(
             "without error feedback the loss is 1.5 times higher",
-            withoutFeedback >= 1.5 * rank2,
-            "%.5f",
-            withoutFeedback));
+            text("%.5f", withoutFeedback),
+            withoutFeedback >= 1.5 * rank2));
   }
 
   private static EncodedSender sender(boolean feedback, int k) {

@@ -44,11 +44,7 @@ final class RandomNetwork implements AutoCloseable {
   private final DeviceTrainer scorer;
   private final double teacherLoss;
 
-  /**
-   * Generates the task.
-   *
-   * @param partition assigns rows to workers by their labels
-   */
+  /** The partition assigns rows to workers by their labels. */
   RandomNetwork(int workers, Partition partition, long seed) {
     try (Mlp model = new Mlp(device, CONFIG, BATCH)) {
       model.initialize(start, CounterRandom.key(seed, 1));

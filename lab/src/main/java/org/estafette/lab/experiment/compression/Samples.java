@@ -9,10 +9,6 @@ import org.estafette.memory.Float64Vector;
 final class Samples {
   private Samples() {}
 
-  static Float64Vector normal(int length, long seed) {
-    return drawn(length, seed, x -> x);
-  }
-
   static Float64Vector drawn(int length, long seed, DoubleUnaryOperator function) {
     long key = CounterRandom.key(seed, 23);
     Float64Vector v = Float64Vector.zeros(length);

@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.codec.TopKProvider;
@@ -24,22 +26,22 @@ final class SparseLoCoClaims implements CompressionClaims {
       double withoutFeedback = runs.loss(outer, k -> sender(RandomNetwork.layout(), false, k));
       double factor = factor(effort);
       return List.of(
-          Claim.of(
+          new Claim(
               "at 146 times fewer bytes, 10 % better than plain averaging",
-              factor >= 146 && sparse <= 0.9 * dense,
-              "excess loss %.0f against %.0f thousandths; %.0f times fewer bytes of a large tensor",
-              sparse,
-              dense,
-              factor),
-          Claim.of(
+              text(
+                  "excess loss %.0f against %.0f thousandths; %.0f times fewer bytes of a large"
+                      + " tensor",
+                  sparse, dense, factor),
+              factor >= 146 && sparse <= 0.9 * dense),
+          new Claim(
               "without error feedback it loses 40 %",
-              withoutFeedback >= 1.4 * sparse, "%.0f against %.0f", withoutFeedback, sparse));
+              text("%.0f against %.0f", withoutFeedback, sparse), withoutFeedback >= 1.4 * sparse));
     }
   }
 
   /** The compression ratio for a tensor so large that section headers are negligible. */
   private static double factor(Effort effort) {
-    Float64Vector v = Samples.normal(1 << 18, effort.seed());
+    Float64Vector v = Samples.drawn(1 << 18, effort.seed(), x -> x);
     EncodedSender sender = sender(Layout.of("v", (int) v.length()), true, 0);
     sender.send(v, 0);
     return 1 / sender.share();

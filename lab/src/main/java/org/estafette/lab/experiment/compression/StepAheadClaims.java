@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -27,21 +29,18 @@ final class StepAheadClaims implements CompressionClaims {
     Compressor few = Compressors.largest((int) RandomNetwork.layout().length() / 100);
     double[] different = losses(new Partition.Dirichlet(0.3), few, effort);
     return List.of(
-        Claim.of(
+        new Claim(
             "a lower loss than plain error feedback with scaled signs",
-            alike[1] < alike[0],
-            "excess loss %.0f against %.0f thousandths; %.0f with errors averaged every 20 steps",
-            alike[1],
-            alike[0],
-            alike[2]),
-        Claim.of(
+            text(
+                "excess loss %.0f against %.0f thousandths; %.0f with errors averaged every 20"
+                    + " steps",
+                alike[1], alike[0], alike[2]),
+            alike[1] < alike[0]),
+        new Claim(
             "the same with 1 % of the elements where workers' data differ, and a lower one still"
                 + " with errors averaged every 20 steps",
-            different[2] < different[1] && different[1] < different[0],
-            "%.0f, averaged %.0f; plain %.0f",
-            different[1],
-            different[2],
-            different[0]));
+            text("%.0f, averaged %.0f; plain %.0f", different[1], different[2], different[0]),
+            different[2] < different[1] && different[1] < different[0]));
   }
 
   /** With plain error feedback, stepping ahead, and stepping ahead with averaged errors. */

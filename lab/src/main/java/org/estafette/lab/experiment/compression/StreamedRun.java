@@ -24,8 +24,6 @@ final class StreamedRun {
   private final FlatVector[] means = new FlatVector[FRAGMENTS];
 
   /**
-   * Sets up the run.
-   *
    * @param delay steps for which a fragment is in flight
    * @param alpha fraction of its own fragment that a worker keeps
    * @param sender creates the sender of a fragment, given its length

@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.compression;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -26,17 +28,15 @@ final class StreamingClaims implements CompressionClaims {
       double rounded = new StreamedRun(runs, OUTER, 1, 0, bits).loss();
       double alone = new StreamedRun(runs, OUTER, 0, 1, n -> Sender.UNCOMPRESSED).loss();
       return List.of(
-          Claim.of(
+          new Claim(
               "fragments in turn, 4 of 5 steps late, or in 4 bits: within 7 % of DiLoCo",
-              Math.max(atOnce, Math.max(late, rounded)) <= 1.07 * uncompressed,
-              "excess loss %.0f, %.0f and %.0f against %.0f thousandths",
-              atOnce,
-              late,
-              rounded,
-              uncompressed),
-          Claim.of(
+              text(
+                  "excess loss %.0f, %.0f and %.0f against %.0f thousandths",
+                  atOnce, late, rounded, uncompressed),
+              Math.max(atOnce, Math.max(late, rounded)) <= 1.07 * uncompressed),
+          new Claim(
               "15 % worse if workers ignore the merged model (α = 1)",
-              alone >= 1.15 * uncompressed, "%.0f", alone));
+              text("%.0f", alone), alone >= 1.15 * uncompressed));
     }
   }
 }

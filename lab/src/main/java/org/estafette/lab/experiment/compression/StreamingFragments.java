@@ -61,10 +61,7 @@ public final class StreamingFragments {
   }
 
   private int due(long step) {
-    if (step <= 0 || step % spacing != 0) {
-      return -1;
-    }
-    return (int) ((step / spacing - 1) % global.size());
+    return step <= 0 || step % spacing != 0 ? -1 : (int) ((step / spacing - 1) % global.size());
   }
 
   /** into ← global − local: a worker's pseudo-gradient of the fragment. */

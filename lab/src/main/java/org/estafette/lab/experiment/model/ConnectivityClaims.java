@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -49,22 +51,21 @@ final class ConnectivityClaims implements ModelClaims {
     return List.of(
         falls("the cost of dropping half of the units", widths, Rises::dropout),
         falls("the barrier on the paper's path", widths, Rises::path),
-        Claim.of(
+        new Claim(
             "at 1,024 units, that barrier is below the straight line's",
-            widest.mean(Rises::path) < widest.mean(Rises::line),
-            "%s nats, on the line %s",
-            widest.text(Rises::path),
-            widest.text(Rises::line)));
+            text("%s nats, on the line %s", widest.text(Rises::path), widest.text(Rises::line)),
+            widest.mean(Rises::path) < widest.mean(Rises::line)));
   }
 
   private static Claim falls(
       String what, List<OverSeeds<Rises>> widths, ToDoubleFunction<Rises> figure) {
-    return Claim.of(
+    return new Claim(
         what + " falls from 16 to 64, 256 and 1,024 units",
+        text(
+            "%s nats",
+            widths.stream().map(runs -> runs.text(figure)).collect(Collectors.joining(", "))),
         IntStream.range(1, widths.size())
-            .allMatch(i -> widths.get(i).mean(figure) < widths.get(i - 1).mean(figure)),
-        "%s nats",
-        widths.stream().map(runs -> runs.text(figure)).collect(Collectors.joining(", ")));
+            .allMatch(i -> widths.get(i).mean(figure) < widths.get(i - 1).mean(figure)));
   }
 
   private static Rises rises(int width, long seed) {

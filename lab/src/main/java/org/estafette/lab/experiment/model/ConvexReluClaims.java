@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,29 +43,26 @@ final class ConvexReluClaims implements ModelClaims {
     double closest = -largest(seeds, r -> -Math.min(r.narrow(), r.wide()));
     double robustGap = largest(seeds, Result::robustGap);
     return List.of(
-        Claim.of(
+        new Claim(
             "ADMM's network is within 1e-12 of the optimum over all widths",
-            gap <= EXACT,
-            "at most %.1e from the dual bound",
-            gap),
-        Claim.of(
+            text("at most %.1e from the dual bound", gap),
+            gap <= EXACT),
+        new Claim(
             "no step of gradient descent is below that optimum",
-            closest >= -EXACT,
-            "above it by %s with 3 neurons, %s with 20; at least by %.1e",
-            seeds.text(Result::narrow),
-            seeds.text(Result::wide),
-            closest),
-        Claim.of(
+            text(
+                "above it by %s with 3 neurons, %s with 20; at least by %.1e",
+                seeds.text(Result::narrow), seeds.text(Result::wide), closest),
+            closest >= -EXACT),
+        new Claim(
             "under attack, the adversarially trained network has its program's optimum, to 1e-12",
-            robustGap <= EXACT,
-            "at most %.1e from the dual bound",
-            robustGap),
-        Claim.of(
+            text("at most %.1e from the dual bound", robustGap),
+            robustGap <= EXACT),
+        new Claim(
             "under attack, it is ahead of the network that is best on clean data",
-            seeds.mean(Result::robust) < seeds.mean(Result::attacked),
-            "objective %s against %s",
-            seeds.text(Result::robust),
-            seeds.text(Result::attacked)));
+            text(
+                "objective %s against %s",
+                seeds.text(Result::robust), seeds.text(Result::attacked)),
+            seeds.mean(Result::robust) < seeds.mean(Result::attacked)));
   }
 
   private static double largest(OverSeeds<Result> seeds, ToDoubleFunction<Result> figure) {

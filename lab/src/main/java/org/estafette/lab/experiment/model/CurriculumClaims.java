@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -42,14 +44,15 @@ final class CurriculumClaims implements ModelClaims {
   private static Claim claim(
       String setting, Effort effort, int tasks, LongFunction<RowDataset> data) {
     OverSeeds<Accuracies> runs = OverSeeds.measure(effort, seed -> mean(tasks, seed, data));
-    return Claim.of(
+    return new Claim(
         "a curriculum is more accurate than its reverse " + setting,
-        runs.mean(r -> r.curriculum - r.reverse) > 0,
-        "%s, reverse %s, shuffled %s; ahead of the reverse by %s",
-        runs.text(Accuracies::curriculum),
-        runs.text(Accuracies::reverse),
-        runs.text(Accuracies::shuffled),
-        runs.text(r -> r.curriculum - r.reverse));
+        text(
+            "%s, reverse %s, shuffled %s; ahead of the reverse by %s",
+            runs.text(Accuracies::curriculum),
+            runs.text(Accuracies::reverse),
+            runs.text(Accuracies::shuffled),
+            runs.text(r -> r.curriculum - r.reverse)),
+        runs.mean(r -> r.curriculum - r.reverse) > 0);
   }
 
   private static Accuracies mean(int tasks, long seed, LongFunction<RowDataset> data) {

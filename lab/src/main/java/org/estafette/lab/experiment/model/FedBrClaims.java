@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.RowDataset;
@@ -15,13 +17,14 @@ final class FedBrClaims implements ModelClaims {
   public List<Claim> measure(Effort effort) {
     OverSeeds<Accuracies> runs = OverSeeds.measure(effort, FedBrClaims::train);
     return List.of(
-        Claim.of(
+        new Claim(
             "at least 1 point more accurate than FedAvg at α = 0.3",
-            runs.mean(r -> r.fedBr - r.fedAvg) >= 0.01,
-            "%s, FedAvg %s; ahead by %s",
-            runs.text(Accuracies::fedBr),
-            runs.text(Accuracies::fedAvg),
-            runs.text(r -> r.fedBr - r.fedAvg)));
+            text(
+                "%s, FedAvg %s; ahead by %s",
+                runs.text(Accuracies::fedBr),
+                runs.text(Accuracies::fedAvg),
+                runs.text(r -> r.fedBr - r.fedAvg)),
+            runs.mean(r -> r.fedBr - r.fedAvg) >= 0.01));
   }
 
   private static Accuracies train(long seed) {

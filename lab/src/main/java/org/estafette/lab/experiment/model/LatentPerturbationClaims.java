@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.model.Mlp;
@@ -35,18 +37,18 @@ final class LatentPerturbationClaims implements ModelClaims {
     OverSeeds<Accuracies> runs = OverSeeds.measure(effort, LatentPerturbationClaims::accuracies);
     double clean = runs.mean(Accuracies::clean);
     return List.of(
-        Claim.of(
+        new Claim(
             "with 40 labels, random ones are at least 4 points ahead of clean training",
-            runs.mean(Accuracies::random) >= clean + MARGIN,
-            "accuracy %s, clean %s",
-            runs.text(Accuracies::random),
-            runs.text(Accuracies::clean)),
-        Claim.of(
+            text(
+                "accuracy %s, clean %s",
+                runs.text(Accuracies::random), runs.text(Accuracies::clean)),
+            runs.mean(Accuracies::random) >= clean + MARGIN),
+        new Claim(
             "with 40 labels, adversarial ones are at least 4 points ahead of clean training",
-            runs.mean(Accuracies::adversarial) >= clean + MARGIN,
-            "accuracy %s, clean %s",
-            runs.text(Accuracies::adversarial),
-            runs.text(Accuracies::clean)));
+            text(
+                "accuracy %s, clean %s",
+                runs.text(Accuracies::adversarial), runs.text(Accuracies::clean)),
+            runs.mean(Accuracies::adversarial) >= clean + MARGIN));
   }
 
   private static Accuracies accuracies(long seed) {

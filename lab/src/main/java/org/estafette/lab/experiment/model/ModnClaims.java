@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.data.RowTable;
@@ -65,22 +67,24 @@ final class ModnClaims implements ModelClaims {
             effort, seed -> new Result(train(seed, A, B), train(seed, A), train(seed, B)));
     double best = Math.max(runs.mean(r -> r.a().all()), runs.mean(r -> r.b().all()));
     return List.of(
-        Claim.of(
+        new Claim(
             "on all columns, the joint model is at least 0.03 AUC ahead of each site's own",
-            runs.mean(r -> r.joint().all()) >= best + AHEAD,
-            "AUC %s, site A %s, site B %s",
-            runs.text(r -> r.joint().all()),
-            runs.text(r -> r.a().all()),
-            runs.text(r -> r.b().all())),
-        Claim.of(
+            text(
+                "AUC %s, site A %s, site B %s",
+                runs.text(r -> r.joint().all()),
+                runs.text(r -> r.a().all()),
+                runs.text(r -> r.b().all())),
+            runs.mean(r -> r.joint().all()) >= best + AHEAD),
+        new Claim(
             "on a site's own columns, it is at most 0.01 behind",
+            text(
+                "A's columns %s against %s, B's %s against %s",
+                runs.text(r -> r.joint().ofA()),
+                runs.text(r -> r.a().ofA()),
+                runs.text(r -> r.joint().ofB()),
+                runs.text(r -> r.b().ofB())),
             runs.mean(r -> r.a().ofA() - r.joint().ofA()) <= NO_LOSS
-                && runs.mean(r -> r.b().ofB() - r.joint().ofB()) <= NO_LOSS,
-            "A's columns %s against %s, B's %s against %s",
-            runs.text(r -> r.joint().ofA()),
-            runs.text(r -> r.a().ofA()),
-            runs.text(r -> r.joint().ofB()),
-            runs.text(r -> r.b().ofB())));
+                && runs.mean(r -> r.b().ofB() - r.joint().ofB()) <= NO_LOSS));
   }
 
   private static Tested train(long seed, Site... sites) {

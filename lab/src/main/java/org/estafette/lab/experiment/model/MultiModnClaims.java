@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Partition;
@@ -57,17 +59,18 @@ final class MultiModnClaims implements ModelClaims {
   public List<Claim> measure(Effort effort) {
     OverSeeds<Result> runs = OverSeeds.measure(effort, MultiModnClaims::compare);
     return List.of(
-        Claim.of(
+        new Claim(
             "when missingness flips between the classes, at least 0.08 AUC ahead of parallel"
                 + " fusion",
-            runs.mean(r -> r.modular().flipped() - r.parallel().flipped()) >= FAR_AHEAD,
-            "AUC %s against %s; as in training %s against %s; nothing missing %s against %s",
-            runs.text(r -> r.modular().flipped()),
-            runs.text(r -> r.parallel().flipped()),
-            runs.text(r -> r.modular().same()),
-            runs.text(r -> r.parallel().same()),
-            runs.text(r -> r.modular().none()),
-            runs.text(r -> r.parallel().none())));
+            text(
+                "AUC %s against %s; as in training %s against %s; nothing missing %s against %s",
+                runs.text(r -> r.modular().flipped()),
+                runs.text(r -> r.parallel().flipped()),
+                runs.text(r -> r.modular().same()),
+                runs.text(r -> r.parallel().same()),
+                runs.text(r -> r.modular().none()),
+                runs.text(r -> r.parallel().none())),
+            runs.mean(r -> r.modular().flipped() - r.parallel().flipped()) >= FAR_AHEAD));
   }
 
   private static Result compare(long seed) {

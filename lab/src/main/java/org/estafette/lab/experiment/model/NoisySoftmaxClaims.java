@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.RowDataset;
@@ -15,13 +17,14 @@ final class NoisySoftmaxClaims implements ModelClaims {
   public List<Claim> measure(Effort effort) {
     OverSeeds<Accuracies> runs = OverSeeds.measure(effort, NoisySoftmaxClaims::train);
     return List.of(
-        Claim.of(
+        new Claim(
             "with α = 0.3, at least 1.5 points more accurate than softmax on 255 training rows",
-            runs.mean(r -> r.noisy - r.plain) >= 0.015,
-            "%s, softmax %s; ahead by %s",
-            runs.text(Accuracies::noisy),
-            runs.text(Accuracies::plain),
-            runs.text(r -> r.noisy - r.plain)));
+            text(
+                "%s, softmax %s; ahead by %s",
+                runs.text(Accuracies::noisy),
+                runs.text(Accuracies::plain),
+                runs.text(r -> r.noisy - r.plain)),
+            runs.mean(r -> r.noisy - r.plain) >= 0.015));
   }
 
   private static Accuracies train(long seed) {

@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -35,24 +37,23 @@ final class SaddlePointClaims implements ModelClaims {
     List<Claim> claims = new ArrayList<>();
     OverSeeds<Ends> exact = OverSeeds.measure(effort, seed -> run(0, seed));
     claims.add(
-        Claim.of(
+        new Claim(
             "without noise, every run ends in the saddle",
-            exact.mean(Ends::saddle) == 1,
-            "a share of %s",
-            exact.text(Ends::saddle)));
+            text("a share of %s", exact.text(Ends::saddle)),
+            exact.mean(Ends::saddle) == 1));
     for (double noise : new double[] {0.01, 0.1}) {
       OverSeeds<Ends> noisy = OverSeeds.measure(effort, seed -> run(noise, seed));
       double left = noisy.mean(Ends::left);
       double right = noisy.mean(Ends::right);
       claims.add(
-          Claim.of(
+          new Claim(
               "with gradient noise of "
                   + noise
                   + ", 99 % of the runs reach a minimum, at least 40 % each",
-              left + right >= 0.99 && Math.min(left, right) >= 0.4,
-              "shares of %s left and %s right",
-              noisy.text(Ends::left),
-              noisy.text(Ends::right)));
+              text(
+                  "shares of %s left and %s right",
+                  noisy.text(Ends::left), noisy.text(Ends::right)),
+              left + right >= 0.99 && Math.min(left, right) >= 0.4));
     }
     return claims;
   }

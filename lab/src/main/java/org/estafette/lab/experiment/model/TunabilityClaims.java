@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.estafette.algorithm.data.MixtureTask;
@@ -65,8 +67,10 @@ final class TunabilityClaims implements ModelClaims {
     ToDoubleFunction<Searches> adam = s -> error.applyAsDouble(s.adam());
     ToDoubleFunction<Searches> sgd = s -> error.applyAsDouble(s.sgd());
     double gap = seeds.mean(sgd) - seeds.mean(adam);
-    return Claim.of(
-        text, byAdam ? gap > 0 : gap < 0, "Adam %s, SGD %s", seeds.text(adam), seeds.text(sgd));
+    return new Claim(
+        text,
+        text("Adam %s, SGD %s", seeds.text(adam), seeds.text(sgd)),
+        byAdam ? gap > 0 : gap < 0);
   }
 
   private static Searches searches(long seed) {

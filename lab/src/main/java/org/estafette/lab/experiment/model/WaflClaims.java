@@ -1,5 +1,7 @@
 package org.estafette.lab.experiment.model;
 
+import static org.estafette.lab.experiment.ExperimentResult.text;
+
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import org.estafette.algorithm.data.Batch;
@@ -73,13 +75,12 @@ final class WaflClaims implements ModelClaims {
     ToDoubleFunction<Pair> clean = p -> lead(figure, p.wafl().clean(), p.plain().clean());
     ToDoubleFunction<Pair> weak = p -> lead(figure, p.wafl().weak(), p.plain().weak());
     ToDoubleFunction<Pair> strong = p -> lead(figure, p.wafl().strong(), p.plain().strong());
-    return Claim.of(
+    return new Claim(
         what + ": behind FedAvg on clean data, and ahead under an attack of ε = 1",
-        sign * runs.mean(clean) < 0 && sign * runs.mean(strong) > 0,
-        "WAFL less FedAvg: %s clean, %s at ε = 0.3, %s at ε = 1",
-        runs.text(clean),
-        runs.text(weak),
-        runs.text(strong));
+        text(
+            "WAFL less FedAvg: %s clean, %s at ε = 0.3, %s at ε = 1",
+            runs.text(clean), runs.text(weak), runs.text(strong)),
+        sign * runs.mean(clean) < 0 && sign * runs.mean(strong) > 0);
   }
 
   private static double lead(ToDoubleFunction<Score> figure, Score wafl, Score plain) {

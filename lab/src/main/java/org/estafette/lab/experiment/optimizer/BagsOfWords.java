@@ -21,8 +21,6 @@ final class BagsOfWords implements ReferenceTrainer.Objective {
   private final boolean[][] labels;
 
   /**
-   * Draws the rows.
-   *
    * @param training clients that are trained on
    * @param others held-out clients
    */
@@ -31,9 +29,7 @@ final class BagsOfWords implements ReferenceTrainer.Objective {
     int clients = training + others;
     RandomStream random = CounterRandom.stream(CounterRandom.key(seed, 1));
     double[] truth = new double[WORDS];
-    for (int w = 0; w < WORDS; w++) {
-      truth[w] = random.nextGaussian();
-    }
+    Arrays.setAll(truth, _ -> random.nextGaussian());
     rows = new int[clients][ROWS][LENGTH];
     labels = new boolean[clients][ROWS];
     for (int c = 0; c < clients; c++) {

@@ -2,6 +2,7 @@ package org.estafette.lab.experiment.optimizer;
 
 import static org.estafette.lab.experiment.ExperimentResult.text;
 
+import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.InnerOptimizer;
@@ -64,10 +65,7 @@ final class EntropySgdClaims implements OptimizerClaims {
   }
 
   private static double staying(Float64Vector x) {
-    double count = 0;
-    for (int i = 0; i < x.length(); i++) {
-      count += Math.abs(x.get(i)) < BASIN ? 1 : 0;
-    }
-    return count / x.length();
+    return (double) Arrays.stream(x.toArray()).filter(v -> Math.abs(v) < BASIN).count()
+        / x.length();
   }
 }

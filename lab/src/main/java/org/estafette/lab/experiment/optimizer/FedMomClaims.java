@@ -2,6 +2,7 @@ package org.estafette.lab.experiment.optimizer;
 
 import static org.estafette.lab.experiment.ExperimentResult.text;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
@@ -25,18 +26,16 @@ final class FedMomClaims implements OptimizerClaims {
     double start = task.loss(Float64Vector.zeros(LogisticClients.WIDTH));
     double target = task.minLoss() + 0.1 * (start - task.minLoss());
     double fewest = Double.POSITIVE_INFINITY;
-    StringBuilder seen = new StringBuilder();
+    List<String> seen = new ArrayList<>();
     for (double rate : RATES) {
       int plain = rounds(task, target, rate, new Rules.Sgd(1), effort.seed());
       int momentum = rounds(task, target, rate, new Rules.Nesterov(1, 0.9), effort.seed());
       fewest = Math.min(fewest, (double) plain / momentum);
-      seen.append(
-          text(
-              "%s%s%d against %d rounds at client rate %s",
-              seen.isEmpty() ? "" : ", ", plain == LIMIT ? "> " : "", plain, momentum, rate));
+      String over = plain == LIMIT ? "> " : "";
+      seen.add(text("%s%d against %d rounds at client rate %s", over, plain, momentum, rate));
     }
     return List.of(
-        new Claim("needs 3 times fewer rounds than FedAvg", seen.toString(), fewest >= 3));
+        new Claim("needs 3 times fewer rounds than FedAvg", String.join(", ", seen), fewest >= 3));
   }
 
   private static int rounds(

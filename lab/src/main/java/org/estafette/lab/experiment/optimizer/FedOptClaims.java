@@ -1,6 +1,8 @@
 package org.estafette.lab.experiment.optimizer;
 
 import static org.estafette.lab.experiment.ExperimentResult.text;
+import static org.estafette.lab.experiment.optimizer.BagsOfWords.WORDS;
+import static org.estafette.memory.Precision.FLOAT64;
 
 import java.util.EnumMap;
 import java.util.List;
@@ -18,7 +20,6 @@ import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.Rounds;
 import org.estafette.memory.Float64Vector;
-import org.estafette.memory.Precision;
 import org.estafette.methods.outer.FedOpt;
 import org.estafette.methods.outer.FedOpt.SecondMoment;
 
@@ -49,26 +50,10 @@ final class FedOptClaims implements OptimizerClaims {
         LongStream.range(0, TASKS)
             .mapToObj(i -> new BagsOfWords(CLIENTS, CLIENTS, TASKS * effort.seed() + i))
             .toList();
-    Best plain =
-        best(
-            effort,
-            tasks,
-            rate -> new LinearOuter(new Rules.Sgd(rate), BagsOfWords.WORDS, Precision.FLOAT64));
+    Best plain = best(effort, tasks, rate -> new LinearOuter(new Rules.Sgd(rate), WORDS, FLOAT64));
     Map<SecondMoment, Best> adaptive = new EnumMap<>(SecondMoment.class);
     for (SecondMoment rule : SecondMoment.values()) {
-      double beta1 = rule == SecondMoment.ADAGRAD ? 0 : 0.9;
-      adaptive.put(
-          rule,
-          best(
-              effort,
-              tasks,
-              rate ->
-                  new FedOpt(
-                      rule,
-                      new FedOpt.Coefficients(rate, beta1, 0.99, 1e-3, false),
-                      0,
-                      BagsOfWords.WORDS,
-                      Precision.FLOAT64)));
+      adaptive.put(rule, best(effort, tasks, rate -> server(rule, rate)));
     }
     String rates =
         adaptive.entrySet().stream()
@@ -90,6 +75,12 @@ final class FedOptClaims implements OptimizerClaims {
             adaptive.values().stream().allMatch(a -> a.loss() < plain.loss())));
   }
 
+  private static FedOpt server(SecondMoment rule, double rate) {
+    double beta1 = rule == SecondMoment.ADAGRAD ? 0 : 0.9;
+    var coefficients = new FedOpt.Coefficients(rate, beta1, 0.99, 1e-3, false);
+    return new FedOpt(rule, coefficients, 0, WORDS, FLOAT64);
+  }
+
   private static Best best(
       Effort effort, List<BagsOfWords> tasks, DoubleFunction<OuterOptimizer> server) {
     Best best = new Best(Double.POSITIVE_INFINITY, Double.NaN, Double.NaN);
@@ -108,7 +99,7 @@ final class FedOptClaims implements OptimizerClaims {
   }
 
   private static double loss(BagsOfWords task, double rate, OuterOptimizer server) {
-    Float64Vector x = Float64Vector.zeros(BagsOfWords.WORDS);
+    Float64Vector x = Float64Vector.zeros(WORDS);
     Rounds run = new Rounds(x, Rounds.workers(CLIENTS, x, task, new Sgd(0), rate), server);
     for (int round = 0; round < ROUNDS; round++) {
       run.round(4, PARTICIPANTS, CounterRandom.key(2, round));

@@ -24,8 +24,6 @@ final class Perceptron {
   private final long seed;
 
   /**
-   * Generates the task.
-   *
    * @param clusters of each of the five classes
    * @param rows to train on
    * @param hidden hidden layers

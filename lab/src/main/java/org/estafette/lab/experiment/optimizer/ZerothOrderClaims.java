@@ -6,7 +6,6 @@ import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 import org.estafette.algorithm.train.EstimatedGradients;
-import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.lab.experiment.Experiment.Effort;
 import org.estafette.lab.experiment.ExperimentResult.Claim;
 import org.estafette.lab.experiment.Rounds;
@@ -57,36 +56,26 @@ final class ZerothOrderClaims implements OptimizerClaims {
       ZerothOrder source =
           new ZerothOrder(
               reduction, SAMPLES, SAMPLES, 0, 1e-3, (step, n) -> CounterRandom.below(11, step, n));
-      Float64Vector x =
-          Rounds.alone(
-              Float64Vector.zeros(WIDTH),
-              sample(),
-              new EstimatedGradients(new ProximalSgd(PENALTY), source),
-              rate,
-              steps);
+      EstimatedGradients inner = new EstimatedGradients(new ProximalSgd(PENALTY), source);
+      Float64Vector x = Rounds.alone(Float64Vector.zeros(WIDTH), this::sample, inner, rate, steps);
       best = Math.min(best, proximalGradient(x));
     }
     return best;
   }
 
   /** The loss 1/(1 + exp(±aᵀx)) of one sample. */
-  private ReferenceTrainer.Objective sample() {
-    return (shard, i, x, gradient) -> {
-      double loss = loss((int) i, x);
-      double slope = -signs[(int) i] * loss * (1 - loss);
-      for (int j = 0; j < WIDTH; j++) {
-        gradient.set(j, slope * rows[(int) i][j]);
-      }
-      return loss;
-    };
-  }
-
-  private double loss(int i, Float64Vector x) {
+  private double sample(int shard, long step, Float64Vector x, Float64Vector gradient) {
+    int i = (int) step;
     double score = 0;
     for (int j = 0; j < WIDTH; j++) {
       score += rows[i][j] * x.get(j);
     }
-    return 1 / (1 + Math.exp(signs[i] * score));
+    double loss = 1 / (1 + Math.exp(signs[i] * score));
+    double slope = -signs[i] * loss * (1 - loss);
+    for (int j = 0; j < WIDTH; j++) {
+      gradient.set(j, slope * rows[i][j]);
+    }
+    return loss;
   }
 
   /** ‖x − prox(x − ∇f(x))‖: 0 at a stationary point. */
@@ -94,7 +83,7 @@ final class ZerothOrderClaims implements OptimizerClaims {
     Float64Vector one = Float64Vector.zeros(WIDTH);
     Float64Vector next = Float64Vector.of(x.toArray());
     for (int i = 0; i < SAMPLES; i++) {
-      sample().lossAndGradient(0, i, x, one);
+      sample(0, i, x, one);
       next.axpy(-1.0 / SAMPLES, one);
     }
     double sum = 0;
