@@ -153,9 +153,7 @@ final class DoctorCommand implements Callable<Integer> {
           "--model names what the self-test trains (expected --self-test too)");
     }
     Settings settings =
-        machine
-            .settings()
-            .over(ConfigReader.set(TypedValues.parse(set)))
+        typed()
             .withOption("--open", "security.open", open ? true : null)
             .withOption(
                 "--keys", "security.keys", keys == null ? null : TypedValues.absolute(keys));
@@ -186,21 +184,24 @@ final class DoctorCommand implements Callable<Integer> {
     hub("adapter", config.model().adapter(), HubModel::inspect);
     hub("tokenizer", BaseSettings.tokenizer(config), HubTokenizer::fetch);
     files();
-    ReachDiagnostics reach = new ReachDiagnostics(DoctorCommand::print);
     if (target == null) {
       try {
-        reach.ofMachine();
+        ReachDiagnostics.ofMachine();
       } catch (IOException | ConfigException e) {
         report(false, "pairing", String.valueOf(e.getMessage()));
       }
     } else {
-      Optional.ofNullable(target.invitation()).ifPresent(reach::towards);
+      Optional.ofNullable(target.invitation()).ifPresent(ReachDiagnostics::towards);
       int port = ports.size() == 1 ? ports.getFirst() : 0;
       int workers = Objects.requireNonNullElse(machine.workers, 0);
       new JoinDiagnostics(host, port, workers, route.mode, this::report).diagnose(target, request);
     }
     System.out.println(problems == 0 ? "all well" : Phrases.count(problems, "problem"));
     return problems == 0 ? ExitStatus.OK.code() : ExitStatus.UNEXPECTED.code();
+  }
+
+  private Settings typed() throws IOException {
+    return machine.settings().over(ConfigReader.set(TypedValues.parse(set)));
   }
 
   private int selfTest() throws IOException {
@@ -218,7 +219,7 @@ final class DoctorCommand implements Callable<Integer> {
       return SelfTest.run(null);
     }
     // A mistyped option should not take minutes to show.
-    var _ = machine.settings().over(ConfigReader.set(TypedValues.parse(set)));
+    var _ = typed();
     List<String> options = TypedOptions.except(Set.of("--self-test", "--model", "--memory"), spec);
     if (machine.memory != null) {
       options.add("--set=compute.memory=" + machine.memory);
@@ -231,7 +232,7 @@ final class DoctorCommand implements Callable<Integer> {
     problems += ok ? 0 : 1;
   }
 
-  private static void print(String verdict, String what, @Nullable String found) {
+  static void print(String verdict, String what, @Nullable String found) {
     System.out.printf(
         Locale.ROOT, "  %-4s %-14s %s%n", verdict, what, Secrets.hidden(String.valueOf(found)));
   }
@@ -247,22 +248,20 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void flags() {
-    boolean vector = VectorModule.load();
-    boolean exported =
-        Object.class.getModule().isExported("jdk.internal.misc", getClass().getModule());
-    report(
-        vector,
+    flag(
         "vector flag",
-        vector
-            ? "jdk.incubator.vector is loaded"
-            : "missing: add --add-modules=jdk.incubator.vector, or start with ./estafette");
-    report(
-        exported,
+        VectorModule.load(),
+        "jdk.incubator.vector is loaded",
+        "--add-modules=jdk.incubator.vector");
+    flag(
         "Agrona's flag",
-        exported
-            ? "jdk.internal.misc is exported"
-            : "missing: add --add-exports=java.base/jdk.internal.misc=ALL-UNNAMED, or start with"
-                + " ./estafette");
+        Object.class.getModule().isExported("jdk.internal.misc", getClass().getModule()),
+        "jdk.internal.misc is exported",
+        "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED");
+  }
+
+  private void flag(String what, boolean given, String effect, String flag) {
+    report(given, what, given ? effect : "missing: add " + flag + ", or start with ./estafette");
   }
 
   private void processors() {
@@ -275,12 +274,9 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void sharedMemory(RunConfig config) {
-    ShmCheck check =
-        ShmCheck.of(
-            ShmCheck.sharedMemory(),
-            Math.max(
-                config.network().channel().shm(),
-                ShmCheck.needed(config.workers().count() + 1, config.network().channel().term())));
+    var channel = config.network().channel();
+    long needed = ShmCheck.needed(config.workers().count() + 1, channel.term());
+    ShmCheck check = ShmCheck.of(ShmCheck.sharedMemory(), Math.max(channel.shm(), needed));
     report(
         check.enough(),
         Platform.current().sharedMemory().name(),
@@ -318,18 +314,14 @@ final class DoctorCommand implements Callable<Integer> {
     if (config.network().cluster().port() > 0) {
       all.add(config.network().cluster().port());
     }
+    String address = config.network().cluster().host();
     for (int port : all) {
       try (ServerSocket socket = new ServerSocket()) {
-        socket.bind(
-            new InetSocketAddress(InetAddress.getByName(config.network().cluster().host()), port));
-        report(true, "port " + port, "free on " + config.network().cluster().host());
+        socket.bind(new InetSocketAddress(InetAddress.getByName(address), port));
+        report(true, "port " + port, "free on " + address);
       } catch (IOException e) {
-        report(
-            false,
-            "port " + port,
-            Texts.format(
-                "%s on %s; choose another: --port N, or 0 for any",
-                e.getMessage(), config.network().cluster().host()));
+        String remedy = "; choose another: --port N, or 0 for any";
+        report(false, "port " + port, e.getMessage() + " on " + address + remedy);
       }
     }
     if (all.isEmpty()) {
@@ -351,17 +343,10 @@ final class DoctorCommand implements Callable<Integer> {
     found.problems().forEach(problem -> report(false, "keys", problem));
     found.warnings().forEach(warning -> print("note", "keys", warning));
     if (found.problems().isEmpty()) {
-      found
-          .certificates()
-          .forEach(c ->
-              report(
-                  true,
-                  "keys",
-                  found.folder().resolve(c.file())
-                      + ": "
-                      + c.subject()
-                      + ", valid until "
-                      + c.until()));
+      for (var c : found.certificates()) {
+        Path file = found.folder().resolve(c.file());
+        report(true, "keys", file + ": " + c.subject() + ", valid until " + c.until());
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package org.estafette.cli;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.estafette.actor.cluster.JoinCheck;
 import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.cluster.WorkerRole;
@@ -14,6 +15,7 @@ import org.estafette.actor.discovery.LocalAddress;
 import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.ProbeResult;
 import org.estafette.cli.node.JoinTarget;
+import org.estafette.notice.Notice;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
@@ -32,16 +34,11 @@ record JoinDiagnostics(
   private static final int PROBE_MILLIS = 3000;
 
   void diagnose(JoinTarget target, Request request) {
-    Settings settings =
-        request
-            .given()
-            .over(
-                ConfigReader.set(Map.of("akka.loglevel", "OFF"))
-                    .withDerived(
-                        "cluster.timeout",
-                        "1ms",
-                        "a gateway that does not answer is not waited for"))
-            .over(ofNode(request.file()));
+    Settings quick =
+        ConfigReader.set(Map.of("akka.loglevel", "OFF"))
+            .withDerived(
+                "cluster.timeout", "1ms", "a gateway that does not answer is not waited for");
+    Settings settings = request.given().over(quick).over(ofNode(request.file()));
     if (target.invitation() != null) {
       check(target, host, settings);
       return;
@@ -84,16 +81,8 @@ record JoinDiagnostics(
 
   private void check(JoinTarget target, String self, Settings settings) {
     String key = "doctor-" + ProcessHandle.current().pid();
-    WorkerRole.Plan plan =
-        new WorkerRole.Plan(
-            target.where(),
-            self,
-            port,
-            key,
-            workers,
-            0,
-            settings,
-            notice -> System.out.println("     " + notice.indented()));
+    Consumer<Notice> screen = notice -> System.out.println("     " + notice.indented());
+    var plan = new WorkerRole.Plan(target.where(), self, port, key, workers, 0, settings, screen);
     JoinCheck.run(plan.routed(new RouteRequest(mode, target.invitation())), listener);
   }
 }

@@ -149,23 +149,18 @@ final class ModelTrial {
   }
 
   private void compare(String what, long measured, long planned) {
-    rows.accept(
-        new Finding(
-            measured > planned ? Verdict.ABSENT : Verdict.OK,
-            what,
-            Texts.format(
-                "%s, which is %.2f of the plan",
-                MemoryNeed.gigabytes(measured), (double) measured / planned)));
+    String share =
+        Texts.format(
+            "%s, which is %.2f of the plan",
+            MemoryNeed.gigabytes(measured), (double) measured / planned);
+    rows.accept(new Finding(measured > planned ? Verdict.ABSENT : Verdict.OK, what, share));
   }
 
   private void note(Notice notice) {
     boolean slow = notice.topic() == Topic.SLOW_PATH;
     tookSlowPath |= slow;
-    rows.accept(
-        new Finding(
-            Verdict.ABSENT,
-            slow ? "slow path" : notice.label() == Label.MEMORY ? "memory" : "training",
-            notice.text()));
+    String what = slow ? "slow path" : notice.label() == Label.MEMORY ? "memory" : "training";
+    rows.accept(new Finding(Verdict.ABSENT, what, notice.text()));
   }
 
   private void judge(String what, double loss, String found) {

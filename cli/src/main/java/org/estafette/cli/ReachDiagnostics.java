@@ -1,5 +1,7 @@
 package org.estafette.cli;
 
+import static org.estafette.cli.DoctorCommand.print;
+
 import java.io.IOException;
 import org.estafette.actor.gateway.GuestLink;
 import org.estafette.actor.https.Dialer;
@@ -11,23 +13,17 @@ import org.estafette.training.invitation.Reach;
 import org.estafette.training.record.PlainText;
 
 /** The part of {@code doctor} that says how this machine and others can reach each other. */
-record ReachDiagnostics(Printer printer) {
-  /** Prints a line that is no problem of this machine. */
-  interface Printer {
-    void print(String verdict, String what, String found);
-  }
+final class ReachDiagnostics {
+  private ReachDiagnostics() {}
 
   /** As a coordinator, and as a paired machine. */
-  void ofMachine() throws IOException {
-    Reach.here().fromOthers().forEach(sentence -> printer.print("ok", "network", sentence));
-    PairedMachines.in(PairedMachines.folder())
-        .ifPresent(paired ->
-            printer.print(
-                "ok",
-                "machines",
-                paired.machines().size()
-                    + " paired; a run with --machines listens at TCP port "
-                    + paired.port()));
+  static void ofMachine() throws IOException {
+    Reach.here().fromOthers().forEach(sentence -> print("ok", "network", sentence));
+    PairedMachines paired = PairedMachines.in(PairedMachines.folder()).orElse(null);
+    if (paired != null) {
+      String listens = " paired; a run with --machines listens at TCP port " + paired.port();
+      print("ok", "machines", paired.machines().size() + listens);
+    }
     Pairing pairing = Pairing.read(Pairing.file()).orElse(null);
     if (pairing == null) {
       return;
@@ -35,15 +31,15 @@ record ReachDiagnostics(Printer printer) {
     towards(pairing.own());
     try (Dialer dialer = WaitingNode.dialer(pairing)) {
       String run = PlainText.line(GuestLink.describe(dialer).title(), PlainText.NAME);
-      printer.print("ok", "pairing", run + " admits this machine at " + dialer.address());
+      print("ok", "pairing", run + " admits this machine at " + dialer.address());
     } catch (IOException e) {
-      printer.print("note", "pairing", "no run is found, because " + e.getMessage());
+      print("note", "pairing", "no run is found, because " + e.getMessage());
     }
   }
 
   /** What each address of an invitation is to this machine. */
-  void towards(Invitation invitation) {
+  static void towards(Invitation invitation) {
     Reach reach = Reach.here();
-    invitation.dialable().forEach(at -> printer.print("note", "coordinator", reach.towards(at)));
+    invitation.dialable().forEach(at -> print("note", "coordinator", reach.towards(at)));
   }
 }

@@ -62,15 +62,9 @@ record SelfTest(SelfTestReport report, CheckFolder folder) {
 
   private void steps() {
     report.add(Verdict.OK, "estafette", SoftwareVersions.own());
-    report.add(
-        Verdict.OK,
-        "platform",
-        Platform.current().id()
-            + ", version "
-            + System.getProperty("os.version")
-            + ", "
-            + Runtime.getRuntime().availableProcessors()
-            + " processors");
+    int processors = Runtime.getRuntime().availableProcessors();
+    String system = Platform.current().id() + ", version " + System.getProperty("os.version");
+    report.add(Verdict.OK, "platform", system + ", " + processors + " processors");
     report.add(
         Verdict.OK, "JDK", Runtime.version() + " (" + System.getProperty("java.vendor") + ")");
     KernelProcess.findings(folder).forEach(f -> report.add(f.verdict(), f.what(), f.found()));
@@ -132,16 +126,8 @@ record SelfTest(SelfTestReport report, CheckFolder folder) {
     Path data = Files.writeString(folder.path().resolve("text.txt"), text);
     Path out = folder.path().resolve(RUN);
     List<String> command = new ArrayList<>(ChildJvm.command(folder.log(RUN), ChildJvm.MAIN));
-    command.addAll(
-        List.of(
-            "train",
-            "--plain",
-            "--processes",
-            "--workers=" + WORKERS,
-            "--device=cpu",
-            "--tokens=8000",
-            "--data=" + data,
-            "--out=" + out));
+    command.addAll(List.of("train", "--plain", "--processes", "--device=cpu", "--tokens=8000"));
+    command.addAll(List.of("--workers=" + WORKERS, "--data=" + data, "--out=" + out));
     SETTINGS.forEach(setting -> command.addAll(List.of("--set", setting)));
     folder.run(RUN, command);
     JsonNode summary = new ObjectMapper().readTree(out.resolve("summary.json").toFile());

@@ -69,15 +69,11 @@ public final class EventFormatter implements Consumer<String> {
                   NumberFormats.duration(p.roundSeconds()),
                   p.staleness(),
                   NumberFormats.loss(p.loss()));
-          case Metric.WorkerEvent e ->
-              e.worker()
-                  + (e.machine() == null || e.machine().local()
-                      ? ""
-                      : " (" + e.machine().host() + ")")
-                  + "  "
-                  + e.kind().json()
-                  + ": "
-                  + e.reason();
+          case Metric.WorkerEvent e -> {
+            String host =
+                e.machine() == null || e.machine().local() ? "" : " (" + e.machine().host() + ")";
+            yield e.worker() + host + "  " + e.kind().json() + ": " + e.reason();
+          }
           case Metric.RunEvent e -> "run  " + e.inWords();
           case Metric.FaultRecord e ->
               "fault " + e.id() + "  " + e.kind() + " " + e.phase() + ": " + e.reason();

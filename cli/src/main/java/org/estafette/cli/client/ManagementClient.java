@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends requests to a cluster's management and turns refusals into clear messages. */
 public final class ManagementClient implements AutoCloseable {
   private static final String RUN = "/estafette/run";
+  private static final String NO_NODE = "; is it the management endpoint of an Estafette node?";
 
   /** The server answers a command within a minute, if only to say that it is still running. */
   private static final Duration TIMEOUT = Duration.ofSeconds(75);
@@ -61,34 +62,26 @@ public final class ManagementClient implements AutoCloseable {
     this.http = builder.build();
   }
 
-  /**
-   * Sends a GET request.
-   *
-   * @return the JSON answer
-   * @throws UnreachableException if there is no answer
-   * @throws RefusedException if the request is refused
-   */
+  /** As {@link #post}, without a body. */
   public String get(String path) throws InterruptedException {
     identify();
-    return send(request(path).timeout(TIMEOUT).GET().build());
+    return send(request(path));
   }
 
   /**
-   * Sends a command.
+   * Sends a request.
    *
    * @param body JSON; empty for none
    * @return the JSON answer
    * @throws UnreachableException if there is no answer
-   * @throws RefusedException if the command is refused
+   * @throws RefusedException if the request is refused
    */
   public String post(String path, String body) throws InterruptedException {
     identify();
     return send(
         request(path)
-            .timeout(TIMEOUT)
             .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build());
+            .POST(HttpRequest.BodyPublishers.ofString(body)));
   }
 
   /** Parses an answer, and throws an {@link UnreachableException} unless it is a node's. */
@@ -101,9 +94,7 @@ public final class ManagementClient implements AutoCloseable {
     } catch (JsonProcessingException e) {
       // Reported below.
     }
-    throw new UnreachableException(
-        where()
-            + " sent an unreadable response; is it the management endpoint of an Estafette node?");
+    throw new UnreachableException(where() + " sent an unreadable response" + NO_NODE);
   }
 
   /** Checks that the expected run answers: another process may use the port by now. */
@@ -111,10 +102,7 @@ public final class ManagementClient implements AutoCloseable {
     if (identified) {
       return;
     }
-    String actualRun =
-        read(send(request(RUN).timeout(TIMEOUT).GET().build()), JsonNode.class)
-            .path("run")
-            .asText();
+    String actualRun = read(send(request(RUN)), JsonNode.class).path("run").asText();
     if (!actualRun.equals(target.run())) {
       throw new UnreachableException(
           Texts.format(
@@ -237,7 +225,8 @@ public final class ManagementClient implements AutoCloseable {
     return request;
   }
 
-  private String send(HttpRequest request) throws InterruptedException {
+  private String send(HttpRequest.Builder builder) throws InterruptedException {
+    HttpRequest request = builder.timeout(TIMEOUT).build();
     try {
       HttpResponse<String> answer =
           http.send(request, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
@@ -274,12 +263,7 @@ public final class ManagementClient implements AutoCloseable {
     } catch (JsonProcessingException e) {
       // Not the JSON of an Estafette node; reported below.
     }
-    return new RefusedException(
-        where()
-            + path
-            + " answers "
-            + status
-            + "; is it the management endpoint of an Estafette node?");
+    return new RefusedException(where() + path + " answers " + status + NO_NODE);
   }
 
   private UnreachableException unreachable(IOException e) {
@@ -297,14 +281,10 @@ public final class ManagementClient implements AutoCloseable {
     if (e instanceof HttpTimeoutException) {
       return new UnreachableException("no answer from " + where() + " in time");
     }
+    String hint =
+        "http".equals(target.url().getScheme()) ? " (a node with keys requires https)" : "";
     return new UnreachableException(
-        "the connection to "
-            + where()
-            + " failed: "
-            + e.getMessage()
-            + ("http".equals(target.url().getScheme())
-                ? " (a node with keys requires https)"
-                : ""));
+        "the connection to " + where() + " failed: " + e.getMessage() + hint);
   }
 
   private String untrusted(Throwable t) {

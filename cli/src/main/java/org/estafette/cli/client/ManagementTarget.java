@@ -64,22 +64,17 @@ public record ManagementTarget(
     String origin = "";
     if (given.url() == null) {
       Path folder = given.run() != null ? given.run() : newest(runs);
-      if (!Files.isRegularFile(ManagementFile.in(folder))) {
+      Path source = ManagementFile.in(folder);
+      if (!Files.isRegularFile(source)) {
         throw new ConfigException(
             folder
                 + " has no management.json (expected an active run, with"
                 + " management.enabled); give its endpoint with --url URL");
       }
       file = ManagementFile.read(folder);
-      origin =
-          " (from "
-              + ManagementFile.in(folder)
-              + (file.alive()
-                      || !loopback(
-                          uri("url (from " + ManagementFile.in(folder) + ")", file.url()).getHost())
-                  ? ""
-                  : "; its process " + file.pid() + " is gone")
-              + ")";
+      boolean gone =
+          !file.alive() && loopback(uri("url (from " + source + ")", file.url()).getHost());
+      origin = " (from " + source + (gone ? "; its process " + file.pid() + " is gone" : "") + ")";
     } else {
       file = ManagementFile.serving(uri("--url", given.url()).toString(), runs).orElse(null);
     }

@@ -13,6 +13,7 @@ import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.process.RunFailedException;
 import org.estafette.history.PeerHistoryChecker;
 import org.estafette.history.Violation;
+import org.estafette.notice.Texts;
 import org.estafette.training.history.CombinedHistory;
 import org.estafette.training.history.DamagedHistoryException;
 import picocli.CommandLine.Command;
@@ -88,45 +89,37 @@ public final class HistoryCommand implements Callable<Integer> {
         print(peers, out);
       } else {
         out.printf(Locale.ROOT, "  servers    %,d, one after the other%n", v.servers());
-        out.printf(
-            Locale.ROOT,
-            "  pushes     %,d: %,d applied, %,d refused, %,d lost with a reason, %,d in flight%n",
-            v.pushes(),
-            v.applied(),
-            v.refused(),
-            v.lost(),
-            v.inFlight());
+        out.println(
+            Texts.format(
+                "  pushes     %,d: %,d applied, %,d refused, %,d lost with a reason, %,d in flight",
+                v.pushes(), v.applied(), v.refused(), v.lost(), v.inFlight()));
       }
       if (v.inferred() > 0) {
         out.printf(
             Locale.ROOT, "             %,d arrived without a record of being sent%n", v.inferred());
       }
       if (v.steps().trained() > 0) {
-        out.printf(
-            Locale.ROOT,
-            "  steps      %,d in the model, %,d open between them%n",
-            v.steps().trained(),
-            v.steps().open());
+        out.println(
+            Texts.format(
+                "  steps      %,d in the model, %,d open between them",
+                v.steps().trained(), v.steps().open()));
       }
       for (Violation violation : v.violations()) {
         out.println("  broken     " + violation.guarantee() + " " + violation.detail());
       }
-      out.printf(
-          Locale.ROOT,
-          "  violations %s%n",
-          v.violations().isEmpty() ? "none" : v.violations().size());
+      out.println(
+          Texts.format(
+              "  violations %s", v.violations().isEmpty() ? "none" : v.violations().size()));
     }
 
     private static void print(PeerHistoryChecker.Counts peers, PrintStream out) {
       PeerHistoryChecker.Rounds r = peers.rounds();
       PeerHistoryChecker.Messages m = peers.messages();
       out.printf(Locale.ROOT, "  graphs     %,d, one after the other%n", peers.graphs());
-      out.printf(
-          Locale.ROOT,
-          "  rounds     %,d counted, %,d withdrawn, %,d returns to a mean%n",
-          r.counted(),
-          r.withdrawn(),
-          r.returns());
+      out.println(
+          Texts.format(
+              "  rounds     %,d counted, %,d withdrawn, %,d returns to a mean",
+              r.counted(), r.withdrawn(), r.returns()));
       out.printf(
           Locale.ROOT,
           "  messages   %,d: %,d averaged, %,d superseded, %,d only read, %,d refused, %,d lost,"

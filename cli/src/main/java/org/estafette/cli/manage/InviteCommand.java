@@ -122,7 +122,6 @@ public final class InviteCommand implements Callable<Integer> {
     return ExitStatus.OK.code();
   }
 
-  /** {@code invite list}. */
   @Command(
       name = "list",
       description = "Lists a run's invitations, without their secrets.",
@@ -154,7 +153,6 @@ public final class InviteCommand implements Callable<Integer> {
     }
   }
 
-  /** {@code invite revoke}. */
   @Command(
       name = "revoke",
       description = "Revokes an invitation. The nodes that have joined with it must leave.",

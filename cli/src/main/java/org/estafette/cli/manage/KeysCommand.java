@@ -58,7 +58,6 @@ public final class KeysCommand {
     }
   }
 
-  /** {@code keys create}: creates the keys of a new cluster. */
   @Command(
       name = "create",
       description = {
@@ -95,7 +94,6 @@ public final class KeysCommand {
     }
   }
 
-  /** {@code keys add}: creates the keys of another node. */
   @Command(
       name = "add",
       description =
@@ -139,7 +137,6 @@ public final class KeysCommand {
     }
   }
 
-  /** {@code keys show}: shows a key folder without secrets. */
   @Command(
       name = "show",
       description = "Shows the contents and problems of a key folder, without secrets.",

@@ -119,7 +119,6 @@ public final class MachinesCommand implements Callable<Integer> {
         line);
   }
 
-  /** {@code machines invite}. */
   @Command(
       name = "invite",
       description = "Prints the invitation with which other machines pair with this one.",
@@ -228,7 +227,6 @@ public final class MachinesCommand implements Callable<Integer> {
     }
   }
 
-  /** {@code machines remove}. */
   @Command(
       name = "remove",
       description = "Removes a machine, also from an active run, or an invitation.",
@@ -252,13 +250,10 @@ public final class MachinesCommand implements Callable<Integer> {
                 + " (expected a name or an id that `estafette machines` shows)");
       }
       for (Issued one : removed) {
-        System.out.println(
-            "  removed   "
-                + (one.isMachine()
-                    ? (one.replaced() ? "the earlier secret of " : "") + one.label()
-                    : "invitation "
-                        + one.id()
-                        + "; a machine that has it but is not listed needs a new one"));
+        String machine = (one.replaced() ? "the earlier secret of " : "") + one.label();
+        String line =
+            "invitation " + one.id() + "; a machine that has it but is not listed needs a new one";
+        System.out.println("  removed   " + (one.isMachine() ? machine : line));
       }
       List<String> left = paired.machines().stream().map(Issued::label).toList();
       System.out.println(

@@ -1,6 +1,5 @@
 package org.estafette.cli.manage;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -14,7 +13,6 @@ import org.estafette.cli.client.ManagementTarget;
 import org.estafette.cli.options.TypedValues;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.training.config.ConfigReader;
-import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.text.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -95,11 +93,7 @@ abstract class ManagementCommand implements Callable<Integer> {
   static String toJson(String what, List<String> pairs) {
     Map<String, Object> keys = new TreeMap<>();
     TypedValues.parse(what, pairs).forEach((key, value) -> keys.put(key, value(value)));
-    try {
-      return Json.LINES.writeValueAsString(keys);
-    } catch (JsonProcessingException e) {
-      throw new ConfigException("the keys cannot be written as JSON: " + e.getMessage());
-    }
+    return Json.line(keys);
   }
 
   private static Object value(String hocon) {

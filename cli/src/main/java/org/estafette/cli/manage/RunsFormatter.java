@@ -31,37 +31,18 @@ final class RunsFormatter {
           "checkpoint",
           "evaluation");
 
+  private static final List<String> HEAD =
+      List.of("run", "state", "validation", "accuracy", "training", "tokens", "time", "tokens/s");
+
   private RunsFormatter() {}
 
   /** The lines of text; {@code runs} is not empty. */
   static List<String> of(List<FolderOverview> runs) {
-    boolean classifiers = runs.stream().anyMatch(run -> run.validationAccuracy() != null);
     List<List<String>> rows = new ArrayList<>();
-    rows.add(
-        row(
-            classifiers,
-            "run",
-            "state",
-            "validation",
-            "accuracy",
-            "training",
-            "tokens",
-            "time",
-            "tokens/s"));
-    for (FolderOverview run : runs) {
-      rows.add(
-          row(
-              classifiers,
-              sanitize(run.name()),
-              state(run),
-              run.score() == null
-                  ? NumberFormats.loss(run.validationLoss())
-                  : "score " + RewardText.score(run.score()),
-              NumberFormats.percent(run.validationAccuracy()),
-              NumberFormats.loss(run.trainLoss()),
-              NumberFormats.count(run.tokens()),
-              NumberFormats.duration(run.seconds()),
-              run.tokensPerSecond() == null ? "–" : NumberFormats.count(run.tokensPerSecond())));
+    rows.add(new ArrayList<>(HEAD));
+    runs.forEach(run -> rows.add(new ArrayList<>(row(run))));
+    if (runs.stream().allMatch(run -> run.validationAccuracy() == null)) {
+      rows.forEach(row -> row.remove(HEAD.indexOf("accuracy")));
     }
     List<String> table = TextTable.aligned(rows, 2);
     List<String> lines = new ArrayList<>();
@@ -81,12 +62,18 @@ final class RunsFormatter {
     return lines;
   }
 
-  private static List<String> row(boolean classifiers, String... cells) {
-    List<String> row = new ArrayList<>(List.of(cells));
-    if (!classifiers) {
-      row.remove(3);
-    }
-    return row;
+  private static List<String> row(FolderOverview run) {
+    return List.of(
+        sanitize(run.name()),
+        state(run),
+        run.score() == null
+            ? NumberFormats.loss(run.validationLoss())
+            : "score " + RewardText.score(run.score()),
+        NumberFormats.percent(run.validationAccuracy()),
+        NumberFormats.loss(run.trainLoss()),
+        NumberFormats.count(run.tokens()),
+        NumberFormats.duration(run.seconds()),
+        run.tokensPerSecond() == null ? "–" : NumberFormats.count(run.tokensPerSecond()));
   }
 
   private static String state(FolderOverview run) {

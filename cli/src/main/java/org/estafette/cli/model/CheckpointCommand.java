@@ -15,6 +15,7 @@ import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.CompositeFormat;
@@ -69,20 +70,12 @@ public final class CheckpointCommand {
         try {
           StoredCheckpoint c = CheckpointStore.open(checkpoint);
           boolean best =
-              checkpoint
-                  .toAbsolutePath()
-                  .normalize()
-                  .resolve("..")
-                  .normalize()
-                  .endsWith(RunFolder.BEST);
+              checkpoint.toAbsolutePath().resolve("..").normalize().endsWith(RunFolder.BEST);
           long tokens = c.attributes().get("tokens") instanceof Number n ? n.longValue() : 0;
           String mark = best ? "best" : "last";
-          System.out.printf(
-              Locale.ROOT,
-              "%-7s %,15d tokens  %s%n",
-              marked.add(mark) ? mark : "",
-              tokens,
-              checkpoint);
+          System.out.println(
+              Texts.format(
+                  "%-7s %,15d tokens  %s", marked.add(mark) ? mark : "", tokens, checkpoint));
         } catch (CheckpointException e) {
           System.out.printf(Locale.ROOT, "%-31s %s%n", "corrupt", checkpoint);
         }

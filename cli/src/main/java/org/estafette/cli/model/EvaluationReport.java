@@ -11,7 +11,6 @@ import org.estafette.training.record.NumberFormats;
 /**
  * The result of {@code evaluate}.
  *
- * @param model that was measured
  * @param bytesPerToken bytes of text that a token stands for; 0 for models of other data
  * @param limited whether the limit on batches was reached
  * @param ofAverage loss of the running mean of the parameters; NaN if there is none

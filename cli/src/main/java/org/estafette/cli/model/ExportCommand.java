@@ -162,15 +162,10 @@ public final class ExportCommand implements Callable<Integer> {
     GgufType type = GgufType.of(chosenType.format());
     Tokenizer tokenizer = tokenizerOf(folder);
     Optional<Path> conf = StoredModel.runConfig(path);
+    boolean chats = conf.isEmpty() || TrainedTemplate.wasAllowed(conf);
     GgufModel model;
     try {
-      model =
-          GgufModel.of(
-              folder,
-              tokenizer,
-              type,
-              longContext,
-              conf.isEmpty() || TrainedTemplate.wasAllowed(conf));
+      model = GgufModel.of(folder, tokenizer, type, longContext, chats);
     } catch (NeedsConverterException e) {
       throw needsConverter(type, e);
     }
@@ -178,13 +173,11 @@ public final class ExportCommand implements Callable<Integer> {
     ModelCard card = new ModelCard(path, full, part.name(), chosenType, ExportCommand::caution);
     Map<String, Path> beside = export.write(model, card.text(stem(), tokenizer), card.terms());
     Optional<String> obstacle = model.whyNotForOllama();
+    Path modelfile = target.resolveSibling(GgufExport.MODELFILE);
     if (obstacle.isPresent()) {
       tell(Notice.note("there is no Modelfile, so use llama-server: " + obstacle.get()));
-    } else if (!target
-        .resolveSibling(GgufExport.MODELFILE)
-        .equals(beside.get(GgufExport.MODELFILE))) {
-      caution(
-          target.resolveSibling(GgufExport.MODELFILE) + " has other content and was left as it is");
+    } else if (!modelfile.equals(beside.get(GgufExport.MODELFILE))) {
+      caution(modelfile + " has other content and was left as it is");
     }
     System.out.printf(
         Locale.ROOT, "  model     %s, %s, %,.1f MB%n", target, type, Files.size(target) / 1e6);
@@ -209,19 +202,14 @@ public final class ExportCommand implements Callable<Integer> {
     String folder = JoinLines.quoted(stem().toAbsolutePath().toString());
     String file = JoinLines.quoted(target.toAbsolutePath().toString());
     String first = twice ? JoinLines.quoted(stem().toAbsolutePath() + "-f16.gguf") : file;
+    String why = PlainText.line(String.valueOf(cause.getMessage()), PlainText.REASON);
+    String quantize = twice ? " && llama-quantize " + first + " " + file + " q4_0" : "";
     return new ModelFileException(
-        path
-            + " cannot become a GGUF file here: "
-            + PlainText.line(String.valueOf(cause.getMessage()), PlainText.REASON)
-            + "; export it to the folder "
-            + folder
-            + ", and run in a checkout of llama.cpp: python convert_hf_to_gguf.py "
-            + folder
-            + " --outtype "
-            + (twice ? GgufType.F16 : type)
-            + " --outfile "
-            + first
-            + (twice ? " && llama-quantize " + first + " " + file + " q4_0" : ""),
+        Texts.format(
+            "%s cannot become a GGUF file here: %s; export it to the folder %s, and run in a"
+                + " checkout of llama.cpp: python convert_hf_to_gguf.py %s --outtype %s --outfile"
+                + " %s%s",
+            path, why, folder, folder, twice ? GgufType.F16 : type, first, quantize),
         cause);
   }
 
@@ -260,13 +248,8 @@ public final class ExportCommand implements Callable<Integer> {
         form.whyNotBuiltIn().isEmpty()
             ? Map.of()
             : BaseWeights.merged(folder, form.layout(), Set.of()).copiedIn(type.format());
-    new ModelExport(
-            form.layout(),
-            tensorsOf(folder, copied.keySet()),
-            copied,
-            form.savedNames(),
-            beside.config(),
-            files)
+    SafetensorsWriter.Values tensors = tensorsOf(folder, copied.keySet());
+    new ModelExport(form.layout(), tensors, copied, form.savedNames(), beside.config(), files)
         .write(target, dtype(type.format()));
     System.out.println("  model     " + target + ", " + type.format());
   }
@@ -309,13 +292,10 @@ public final class ExportCommand implements Callable<Integer> {
     Path found = HubModel.cachedFolder(original);
     Map<String, byte[]> files = found == null ? Map.of() : ProcessorFiles.in(found);
     if (files.isEmpty()) {
-      System.err.println(
-          Notice.caution(
-                  "found no processor_config.json or preprocessor_config.json in "
-                      + original
-                      + "; copy them from the published model if the export is to read more than"
-                      + " text")
-              .indented());
+      caution(
+          "found no processor_config.json or preprocessor_config.json in "
+              + original
+              + "; copy them from the published model if the export is to read more than text");
     }
     return files;
   }

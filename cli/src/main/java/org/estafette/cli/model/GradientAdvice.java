@@ -13,6 +13,7 @@ final class GradientAdvice {
   static void print(PrintStream out, RunConfig config, GradientReport report) {
     double critical = report.noise().critical();
     int batch = config.model().batch();
+    int workers = config.workers().count();
     if (Double.isInfinite(critical)) {
       out.println(
           "gradients       too noisy to tell: these batches do not agree on a descent direction"
@@ -23,9 +24,9 @@ final class GradientAdvice {
           "gradients       larger batches pay off up to about %,.0f samples; %d workers with"
               + " model.batch = %d have %,d%n",
           critical,
-          config.workers().count(),
+          workers,
           batch,
-          (long) batch * config.workers().count());
+          (long) batch * workers);
       // A push is the sum of the steps of a round, each on a batch.
       double perPush = (double) batch * config.localSteps().count();
       out.printf(

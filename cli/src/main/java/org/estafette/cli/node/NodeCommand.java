@@ -244,28 +244,19 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
           "--open with an invitation (expected HOST:PORT: a run that invites has keys)");
     }
     String where = target.where();
+    String name = key != null ? key : defaultName();
+    Settings own = target.withoutInvitation(given);
     if (standby != null) {
       if (route.mode == RouteRequest.Mode.TLS) {
         throw new ConfigException(
             "--standby with --route tls (expected the direct route: a standby is a member of the"
                 + " cluster)");
       }
-      return StandbyLoop.run(
-          standby,
-          key != null ? key : defaultName(),
-          invitation == null ? where : null,
-          host,
-          port,
-          target.withoutInvitation(given));
+      return StandbyLoop.run(standby, name, invitation == null ? where : null, host, port, own);
     }
     Settings overrides =
-        target
-            .withoutInvitation(given)
-            .over(
-                parent != null
-                    ? Settings.NONE
-                    : provided.settings(OptionProvider.OfNode::whenForeign));
-    String name = key != null ? key : defaultName();
+        own.over(
+            parent != null ? Settings.NONE : provided.settings(OptionProvider.OfNode::whenForeign));
     Path log = logTo(name);
     try (Preloader _ = new Preloader(duty.isEmpty() && !program.given());
         NodeDisplay display = NodeDisplay.start(plain, Detail.of(verbose))) {
@@ -277,14 +268,11 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
                   program.given() ? run -> processes(name, log, run, overrides) : run -> null,
                   listener);
       boolean paired = waitingParent != null || (invitation != null && invitation.isPairing());
+      Optional<JoinFile> file = JoinTarget.file(join, given, System.getenv());
       plan =
           plan.routed(
               new RouteRequest(
-                  route.mode,
-                  invitation,
-                  invitation == null,
-                  paired,
-                  JoinTarget.file(join, given, System.getenv()).map(JoinFile::keys)));
+                  route.mode, invitation, invitation == null, paired, file.map(JoinFile::keys)));
       plan = duty.isPresent() ? plan.forDuty(duty.get().option()) : plan;
       System.out.println("  joining   " + Secrets.hidden(where) + " as " + name);
       if (log != null) {
@@ -294,8 +282,7 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
           plan,
           invitation == null || invitation.isPairing()
               ? Optional.empty()
-              : JoinTarget.file(join, given, System.getenv())
-                  .map(file -> file.locator(invitation)));
+              : file.map(named -> named.locator(invitation)));
     }
   }
 
@@ -377,15 +364,12 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
   private void refuseOptionsOfWorkers(Duty duty) throws IOException {
     Settings settings = machine.settings();
     if (!settings.isEmpty() || machine.workers != null || standby != null || program.given()) {
+      String other =
+          standby != null ? "--standby" : program.given() ? "a program" : "options for workers";
       throw new ConfigException(
-          duty.option()
-              + " with "
-              + (standby != null
-                  ? "--standby"
-                  : program.given() ? "a program" : "options for workers")
-              + " (expected none: "
-              + duty.limit()
-              + "; start another node for the rest)");
+          Texts.format(
+              "%s with %s (expected none: %s; start another node for the rest)",
+              duty.option(), other, duty.limit()));
     }
   }
 

@@ -56,12 +56,8 @@ final class StandbyLoop {
     this.join = join;
     this.port = port;
     this.overrides = overrides;
-    this.dead =
-        Request.of(overrides.filter(s -> s.key().equals("cluster.takeover-after")))
-            .resolve()
-            .network()
-            .cluster()
-            .takeoverAfter();
+    Settings timing = overrides.filter(s -> s.key().equals("cluster.takeover-after"));
+    this.dead = Request.of(timing).resolve().network().cluster().takeoverAfter();
     this.heartbeat = new HeartbeatFile(folder.checkpoints(), System::nanoTime);
   }
 

@@ -78,12 +78,8 @@ public final class WaitingNode {
     this.file = file;
     Machine machine = Platform.current().machine();
     // Containers share their kernel's boot, but not the folder.
-    this.place =
-        UserCache.key(
-            List.of(
-                machine.boot(),
-                LocalFacts.hostName(),
-                machine.instanceOf(file.resolveSibling("."))));
+    String folder = machine.instanceOf(file.resolveSibling("."));
+    this.place = UserCache.key(List.of(machine.boot(), LocalFacts.hostName(), folder));
     this.nodes = nodes;
     this.screen = screen;
   }

@@ -67,9 +67,7 @@ public final class TypedValues {
 
   /** The name of a data set as it is, anything else as an absolute path. */
   private static String dataLocation(String given) {
-    return DataSetName.of(given) != null
-        ? given
-        : Path.of(given).toAbsolutePath().normalize().toString();
+    return DataSetName.of(given) != null ? given : absolute(Path.of(given));
   }
 
   public static Object countOrWord(String given) {

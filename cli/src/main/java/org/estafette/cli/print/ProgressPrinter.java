@@ -155,12 +155,9 @@ public final class ProgressPrinter {
       Double left = progress.etaSeconds();
       if (!said && left != null && left >= WORTH_A_LINE_SECONDS) {
         said = true;
+        String time = NumberFormats.roughDuration(left);
         display.show(
-            Notice.of(
-                Label.TIME,
-                "about "
-                    + NumberFormats.roughDuration(left)
-                    + " more, at the speed of the last steps"));
+            Notice.of(Label.TIME, "about " + time + " more, at the speed of the last steps"));
       }
       display.target(progress.budgetTokens());
       display.expect(left == null ? OptionalDouble.empty() : OptionalDouble.of(left));

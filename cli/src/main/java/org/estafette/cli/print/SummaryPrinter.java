@@ -62,9 +62,10 @@ public final class SummaryPrinter {
     s.sourceLosses()
         .forEach((source, loss) ->
             out.println(
-                Texts.format(
-                    "  source    validation %s on %s",
-                    validation(loss, null), VisibleText.of(source))));
+                "  source    validation "
+                    + validation(loss, null)
+                    + " on "
+                    + VisibleText.of(source)));
     Exchanges e = s.exchanges();
     if (detail == Detail.USUAL) {
       refusals(out, s);
@@ -87,11 +88,10 @@ public final class SummaryPrinter {
           s.workerRestarts());
     }
     if (s.wasted() != null) {
-      out.printf(
-          Locale.ROOT,
-          "  wasted    %d local steps (%,d tokens) in abandoned rounds%n",
-          s.wasted().steps(),
-          s.wasted().tokens());
+      out.println(
+          Texts.format(
+              "  wasted    %d local steps (%,d tokens) in abandoned rounds",
+              s.wasted().steps(), s.wasted().tokens()));
     }
 
     for (WorkerDoubt doubt : s.doubts().stream().limit(LISTED_WORKERS).toList()) {
@@ -155,13 +155,10 @@ public final class SummaryPrinter {
   private static void headline(PrintStream out, String label, Summary s) {
     FineTuneResult.Rewards rewards = s.fineTune() == null ? null : s.fineTune().rewards();
     if (rewards != null) {
-      out.printf(
-          Locale.ROOT,
-          "  %s %,d answers in %.0f s; in the last steps %s%n",
-          label,
-          rewards.answers(),
-          s.seconds(),
-          RewardText.line(rewards.figures(), ", "));
+      out.println(
+          Texts.format(
+              "  %s %,d answers in %.0f s; in the last steps %s",
+              label, rewards.answers(), s.seconds(), RewardText.line(rewards.figures(), ", ")));
       return;
     }
     out.printf(
@@ -180,25 +177,18 @@ public final class SummaryPrinter {
     String path = quoted(model.toString());
     if (chat) {
       out.println("  chat      " + command() + " generate " + path + " --chat");
-      out.println(
-          "  export    "
-              + command()
-              + " checkpoint export "
-              + path
-              + (needsConverter(config, checkpoint) ? " my-model" : " my-model.gguf --dtype q8_0")
-              + Extensions.all(PlanExtension.class).stream()
-                  .flatMap(extension -> extension.exportOptions(config).stream())
-                  .map(option -> " " + option)
-                  .collect(Collectors.joining()));
+      String target =
+          needsConverter(config, checkpoint) ? " my-model" : " my-model.gguf --dtype q8_0";
+      String options =
+          Extensions.all(PlanExtension.class).stream()
+              .flatMap(extension -> extension.exportOptions(config).stream())
+              .map(option -> " " + option)
+              .collect(Collectors.joining());
+      out.println("  export    " + command() + " checkpoint export " + path + target + options);
     } else {
+      String prompt = config.data().path().isEmpty() ? "public class " : "The ";
       out.println(
-          "  sample    "
-              + command()
-              + " generate "
-              + path
-              + " --prompt \""
-              + prompt(config)
-              + "\"");
+          "  sample    " + command() + " generate " + path + " --prompt \"" + prompt + "\"");
     }
   }
 
@@ -292,12 +282,10 @@ public final class SummaryPrinter {
   private static void fairness(PrintStream out, Summary s) {
     WorkerLosses losses = s.workerLosses();
     if (losses != null && losses.each().size() > 1) {
-      out.printf(
-          Locale.ROOT,
-          "  workers   training loss %.3f … %.3f, highest on %s%n",
-          losses.best(),
-          losses.worstLoss(),
-          losses.worst());
+      out.println(
+          Texts.format(
+              "  workers   training loss %.3f … %.3f, highest on %s",
+              losses.best(), losses.worstLoss(), losses.worst()));
     }
   }
 
@@ -308,11 +296,10 @@ public final class SummaryPrinter {
 
   private static void refusals(PrintStream out, Summary s) {
     if (s.pushes().refusals() > 0) {
-      out.printf(
-          Locale.ROOT,
-          "  refused   %,d of the updates%s; docs/troubleshooting.md explains each reason%n",
-          s.pushes().refusals(),
-          reasons(s));
+      out.println(
+          Texts.format(
+              "  refused   %,d of the updates%s; docs/troubleshooting.md explains each reason",
+              s.pushes().refusals(), reasons(s)));
     }
   }
 
@@ -334,11 +321,10 @@ public final class SummaryPrinter {
         ConfiguredMethods.gainText(config, s.gain()).map(gain -> "; " + gain).orElse(""));
     BytesPerToken bytes = s.pushes().bytesPerToken();
     if (bytes != null && (s.fineTune() == null || s.fineTune().rewards() == null)) {
-      out.printf(
-          Locale.ROOT,
-          "  link      %s bytes per token from workers to server, %s back%n",
-          NumberFormats.count(bytes.pushes()),
-          NumberFormats.count(bytes.answers()));
+      out.println(
+          Texts.format(
+              "  link      %s bytes per token from workers to server, %s back",
+              NumberFormats.count(bytes.pushes()), NumberFormats.count(bytes.answers())));
     }
   }
 
@@ -378,16 +364,11 @@ public final class SummaryPrinter {
   private static String quoted(String word) {
     boolean windows = Platform.current().os() == Platform.Os.WINDOWS;
     if (!windows && word.matches("(?s).*[\"$`\\\\!].*")) {
-      return "'"
-          + word.replace("'", "'\\''")
-          + "'"; // A shell reads these within double quotes too.
+      // A shell reads these within double quotes too.
+      return JoinLines.quoted(word);
     }
     return word.matches("[^\\s\"'&|;<>()*?\\[\\]{}#]+")
         ? word
         : "\"" + word.replace("\"", "\\\"") + "\"";
-  }
-
-  private static String prompt(RunConfig config) {
-    return config.data().path().isEmpty() ? "public class " : "The ";
   }
 }

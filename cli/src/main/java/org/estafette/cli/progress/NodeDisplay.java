@@ -190,13 +190,8 @@ public final class NodeDisplay implements WorkerListener, AutoCloseable {
             || r.reason() == Refusal.QUARANTINED)) {
       totals.refused();
       if (refused.add(worker)) {
-        message(
-            "  refused   "
-                + worker
-                + ": "
-                + r.reason().sentence()
-                + "; "
-                + PlainText.line(r.detail(), PlainText.REASON));
+        String why = PlainText.line(r.detail(), PlainText.REASON);
+        message("  refused   " + worker + ": " + r.reason().sentence() + "; " + why);
         message(
             "            The worker's updates are discarded meanwhile. Check this machine"
                 + " and its settings.");

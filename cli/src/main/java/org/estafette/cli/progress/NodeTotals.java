@@ -136,18 +136,15 @@ final class NodeTotals {
   }
 
   String summary() {
-    return "  trained   "
-        + Phrases.count(rounds, "round")
-        + ", "
-        + Phrases.count(steps, "step")
-        + (rewards.isEmpty() ? " and " + NumberFormats.count(tokens) + " tokens" : "")
-        + " in "
-        + NumberFormats.duration(seconds)
-        + "; sent "
-        + Sizes.bytes(sent)
-        + ", received "
-        + Sizes.bytes(received)
-        + (refused == 0 ? "" : "; the server refused " + Phrases.count(refused, "round"));
+    return Texts.format(
+        "  trained   %s, %s%s in %s; sent %s, received %s%s",
+        Phrases.count(rounds, "round"),
+        Phrases.count(steps, "step"),
+        rewards.isEmpty() ? " and " + NumberFormats.count(tokens) + " tokens" : "",
+        NumberFormats.duration(seconds),
+        Sizes.bytes(sent),
+        Sizes.bytes(received),
+        refused == 0 ? "" : "; the server refused " + Phrases.count(refused, "round"));
   }
 
   private String bytes() {

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of a progress line.
  *
- * @param point the run's progress
  * @param validationLoss the last one measured; null before the first
  * @param validationAccuracy the last one measured, 0 … 1; null before the first, and if the model
  *     is not a classifier

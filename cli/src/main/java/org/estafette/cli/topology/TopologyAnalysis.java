@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.PeerProvider;
@@ -70,10 +71,7 @@ final class TopologyAnalysis {
   }
 
   private Shape shape() {
-    int min = Integer.MAX_VALUE;
-    for (int i = 0; i < graph.size(); i++) {
-      min = Math.min(min, graph.degree(i));
-    }
+    int min = IntStream.range(0, graph.size()).map(graph::degree).min().orElse(Integer.MAX_VALUE);
     int parts = graph.components().size();
     long hops = 0;
     int diameter = 0;

@@ -12,12 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The analysis of a graph.
  *
- * @param kind its name
  * @param n number of nodes
- * @param shape basic properties
  * @param averaging its effect on gossip; null if the graph is too large for its spectrum
  * @param relays each relay tree: the graph itself, a spanning tree of it, or two trees
- * @param advice an assessment of each method
+ * @param advice by method
  * @param edges each as two numbers
  */
 record TopologyReport(
@@ -38,7 +36,6 @@ record TopologyReport(
    * @param parts number of connected components
    * @param diameter longest of the shortest paths; null if the graph is not connected
    * @param meanDistance mean number of hops over all ordered pairs, including a node and itself
-   * @param tree whether it is a tree
    */
   record Shape(
       int edges,
@@ -82,7 +79,6 @@ record TopologyReport(
    * A relay tree.
    *
    * @param over what the tree is, as text
-   * @param root of the tree
    * @param tauMax rounds until every node has received the models of all others, synchronous
    * @param tauMaxOverlapped tauMax if sending overlaps with local steps
    * @param correction κ, synchronous

@@ -39,23 +39,17 @@ import org.jspecify.annotations.Nullable;
  * {@code train --processes --standby}: this process neither trains nor runs the server. It holds
  * what must survive the failure of any other process: the cluster's first node, the machine's media
  * driver, and the supervisors that restart the others.
+ *
+ * @param hosts that take the place of the run's workers; null if there are none
  */
-final class LauncherProcess {
-  private LauncherProcess() {}
-
-  /**
-   * Returns the run's exit status when it has ended.
-   *
-   * @param hosts that take the place of the run's workers; null if there are none
-   */
-  static int start(
-      TrainCommand train,
-      OpenedRun run,
-      @Nullable LocalHosts hosts,
-      boolean nodesOnly,
-      List<String> repeated,
-      PrintStream out)
-      throws Exception {
+record LauncherProcess(
+    TrainCommand train,
+    @Nullable LocalHosts hosts,
+    boolean nodesOnly,
+    List<String> repeated,
+    PrintStream out) {
+  /** Returns the run's exit status when it has ended. */
+  int start(OpenedRun run) throws Exception {
     Launch launch = train.launch();
     RunConfig config = run.config();
     check(config, Objects.requireNonNull(launch.standby()), launch.processes());
@@ -63,7 +57,7 @@ final class LauncherProcess {
     int status = ExitStatus.UNEXPECTED.code();
     try {
       launch.write(folder);
-      status = supervise(train, folder, config, hosts, nodesOnly, repeated, out);
+      status = supervise(folder, config);
       return status;
     } finally {
       if (status != ExitStatus.OK.code() && status != ExitStatus.INTERRUPTED.code()) {
@@ -72,15 +66,7 @@ final class LauncherProcess {
     }
   }
 
-  private static int supervise(
-      TrainCommand train,
-      RunFolder folder,
-      RunConfig recorded,
-      @Nullable LocalHosts hosts,
-      boolean nodesOnly,
-      List<String> repeated,
-      PrintStream out)
-      throws Exception {
+  private int supervise(RunFolder folder, RunConfig recorded) throws Exception {
     List<String> program = train.program().command;
     Optional<InvitedRun> invited = InvitedRun.prepare(recorded, folder);
     RunConfig config = RunSecrets.prepare(invited.map(InvitedRun::config).orElse(recorded), folder);
@@ -93,7 +79,7 @@ final class LauncherProcess {
         ServerChildren servers =
             new ServerChildren(
                 folder,
-                options(train, config, folder, id, node.address(), driver.directory(), repeated),
+                options(config, folder, id, node.address(), driver.directory()),
                 Notices.printer(out),
                 node::down);
         WorkerChildren workers =
@@ -109,7 +95,7 @@ final class LauncherProcess {
       if (!nodesOnly) {
         workers.start(hosts);
       }
-      int status = await(servers, node, driver, folder, out);
+      int status = await(servers, node, driver, folder);
       workers.stopRestarting();
       return status;
     }
@@ -132,27 +118,12 @@ final class LauncherProcess {
     }
   }
 
-  private static List<String> options(
-      TrainCommand train,
-      RunConfig config,
-      RunFolder folder,
-      long id,
-      String join,
-      Path driver,
-      List<String> repeated) {
-    List<String> options =
-        new ArrayList<>(
-            List.of(
-                "--run",
-                folder.path().toString(),
-                "--run-id",
-                Long.toString(id),
-                "--join",
-                join,
-                "--driver",
-                driver.toString(),
-                "--parent",
-                Long.toString(ProcessHandle.current().pid())));
+  private List<String> options(
+      RunConfig config, RunFolder folder, long id, String join, Path driver) {
+    List<String> options = new ArrayList<>();
+    options.addAll(List.of("--run", folder.path().toString(), "--run-id", Long.toString(id)));
+    options.addAll(List.of("--join", join, "--driver", driver.toString()));
+    options.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
     if (!config.device().automatic()) {
       options.addAll(List.of("--device", config.device().names()));
     }
@@ -165,8 +136,7 @@ final class LauncherProcess {
     return options;
   }
 
-  private static int await(
-      ServerChildren servers, Node node, SharedDriver driver, RunFolder folder, PrintStream out)
+  private int await(ServerChildren servers, Node node, SharedDriver driver, RunFolder folder)
       throws Exception {
     while (true) {
       try {

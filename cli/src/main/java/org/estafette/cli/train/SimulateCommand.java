@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.estafette.actor.protocol.RunEnd;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
@@ -74,21 +75,17 @@ public final class SimulateCommand implements Callable<Integer> {
         RunParts parts = RunBuilder.build(inputs)) {
       ConfiguredMailbox.check(parts.config());
       checkMemory(parts);
-      if (parts.config().network().gateway().open()) {
-        out.println(
-            Notice.caution("no effect in this run: gateway.* (needs `estafette train`)")
-                .indented());
-      }
-      for (String key : parts.exchange().notSimulated()) {
-        out.println(
-            Notice.caution("no effect in this run: " + key + " (needs `estafette train`)")
-                .indented());
-      }
+      Stream<String> gateway =
+          parts.config().network().gateway().open() ? Stream.of("gateway.*") : Stream.empty();
+      Stream.concat(gateway, parts.exchange().notSimulated().stream())
+          .map(
+              key -> Notice.caution("no effect in this run: " + key + " (needs `estafette train`)"))
+          .forEach(Notices.printer(out));
       parts.cautions().forEach(Notices.printer(out));
       parts.threads().divide(0); // The workers take turns.
       RunFolder folder = run.checked(parts, Notices.printer(out)).begin();
       try {
-        return simulate(folder, parts.config(), parts, out);
+        return simulate(folder, parts, out);
       } catch (Exception e) {
         run.rollBack(folder);
         throw e;
@@ -115,8 +112,8 @@ public final class SimulateCommand implements Callable<Integer> {
     }
   }
 
-  private int simulate(RunFolder folder, RunConfig config, RunParts parts, PrintStream out)
-      throws Exception {
+  private int simulate(RunFolder folder, RunParts parts, PrintStream out) throws Exception {
+    RunConfig config = parts.config();
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     AtomicBoolean interrupted = new AtomicBoolean();
     InterruptHandler.onFirst(() -> interrupted.set(true));

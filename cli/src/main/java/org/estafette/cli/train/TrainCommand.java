@@ -400,7 +400,8 @@ public final class TrainCommand implements Callable<Integer>, TrainingProgram.Ow
     }
     if (standby != null) {
       OpenedRun known = program.given() ? probeModel(run, out) : settled(setup, out);
-      return LauncherProcess.start(this, known, setup.hosts(), nodesOnly, repeated(config), out);
+      return new LauncherProcess(this, setup.hosts(), nodesOnly, repeated(config), out)
+          .start(known);
     }
     try (RunParts parts =
         setup.openParts(new ReadProgressPrinter(out, options.plain), Notices.printer(out))) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.estafette.cli.process.ChildJvm;
@@ -37,8 +38,8 @@ final class WorkerChildren implements AutoCloseable {
   private static final int REFUSED_STARTS = 2;
 
   /**
-   * A child's server belongs to the same command, and is late only on a busy machine or with a large
-   * checkpoint. A child that gave up and was started again would delay it further.
+   * A child's server belongs to the same command, and is late only on a busy machine or with a
+   * large checkpoint. A child that gave up and was started again would delay it further.
    */
   private static final Duration LEAST_JOIN_TIMEOUT = Duration.ofMinutes(10);
 
@@ -197,37 +198,29 @@ final class WorkerChildren implements AutoCloseable {
 
   private List<String> command(int index) {
     List<String> command = ChildJvm.command(logs.resolve(key(index) + ".log"), List.of());
-    command.addAll(
-        List.of(
-            "node",
-            "--join",
-            join,
-            "--key",
-            key(index),
-            "--index",
-            Integer.toString(index),
-            "--parent",
-            Long.toString(ProcessHandle.current().pid()),
-            "--set",
-            "history.folder=" + logs.resolveSibling("history").toAbsolutePath()));
+    command.addAll(List.of("node", "--join", join, "--key", key(index)));
+    command.addAll(List.of("--index", Integer.toString(index)));
+    command.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
+    BiConsumer<String, Object> set =
+        (key, value) -> command.addAll(List.of("--set", key + "=" + value));
+    set.accept("history.folder", logs.resolveSibling("history").toAbsolutePath());
     command.addAll(ChildJvm.clusterOptions(config));
-    Duration timeout = Collections.max(List.of(config.network().cluster().timeout(), LEAST_JOIN_TIMEOUT));
-    command.addAll(List.of("--set", "cluster.timeout=" + timeout.toSeconds() + "s"));
+    Duration timeout =
+        Collections.max(List.of(config.network().cluster().timeout(), LEAST_JOIN_TIMEOUT));
+    set.accept("cluster.timeout", timeout.toSeconds() + "s");
     if (index >= firstServer) {
       command.addAll(servers().get(index - firstServer).options());
       // It may have to wait for a large checkpoint, and ends with this process in any case.
-      command.addAll(List.of("--set", "cluster.leave-within=1h"));
+      set.accept("cluster.leave-within", "1h");
       return command;
     }
     // A node takes no folder from its coordinator, and these share the run's tokenized text.
     for (String key : List.of("run.folder", "data.cache")) {
-      String folder = config.source().getString("estafette." + key);
-      command.addAll(List.of("--set", key + "=" + ConfigUtil.quoteString(folder)));
+      set.accept(key, ConfigUtil.quoteString(config.source().getString("estafette." + key)));
     }
-    command.addAll(List.of("--set", "files.cache-size=" + config.network().files().cacheSize()));
+    set.accept("files.cache-size", config.network().files().cacheSize());
     if (hosts != null) {
-      new TreeMap<>(hosts.settingsOfProcess())
-          .forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
+      new TreeMap<>(hosts.settingsOfProcess()).forEach(set);
       List<String> devices = Devices.named(config.device().names());
       command.addAll(List.of("--device", devices.get(index % devices.size())));
       return command;
@@ -239,7 +232,7 @@ final class WorkerChildren implements AutoCloseable {
         .forEach(extension -> command.addAll(extension.optionsOfWorker(config, index)));
     if (config.device().memory() > 0) {
       // Or a child would refuse what the run may do beyond the available memory.
-      command.addAll(List.of("--set", "compute.memory=" + config.device().memory()));
+      set.accept("compute.memory", config.device().memory());
     }
     // A child that opened all devices would count what its siblings have put on them.
     List<String> devices = config.device().entries();
