@@ -213,12 +213,8 @@ final class ChainsActor extends AbstractBehavior<ChainsActor.Message> {
 
   private void joined(KnownHost host) {
     if (!host.own()) {
-      say(
-          host.name()
-              + " joined: "
-              + host.info.facts().hardware()
-              + "; over "
-              + host.info.facts().route());
+      var facts = host.info.facts();
+      say(host.name() + " joined: " + facts.hardware() + "; over " + facts.route());
     }
   }
 

@@ -67,7 +67,7 @@ final class HostPool {
     return known.values().stream()
         .filter(other -> KnownHost.isOwn(info) && other.own())
         .filter(other -> other.info.facts().hardware().equals(info.facts().hardware()))
-        .map(KnownHost::speed)
+        .map(other -> other.speed)
         .findFirst()
         .orElse(said);
   }

@@ -10,7 +10,7 @@ final class KnownHost {
   private static final Pattern OWN = Pattern.compile("(?:local|process)-\\d+");
 
   final HostInfo info;
-  private final double speed;
+  final double speed;
 
   /** Null until the first has come. */
   Signal.@Nullable Report report;
@@ -31,10 +31,6 @@ final class KnownHost {
 
   int number() {
     return info.number();
-  }
-
-  double speed() {
-    return speed;
   }
 
   boolean hangs() {

@@ -15,6 +15,7 @@ import org.estafette.training.config.setting.Settings;
 import org.estafette.training.feature.stages.ChainSettings;
 import org.estafette.training.feature.stages.StageFiles;
 import org.estafette.training.feature.stages.StageParts;
+import org.estafette.training.feature.stages.StagesSection;
 import org.estafette.training.files.ExtraFiles;
 import org.estafette.training.files.FileSource;
 import org.estafette.training.plan.EngineKind;
@@ -37,7 +38,7 @@ record JoinedStage(
       checkCount();
       return Optional.of(open(files().orElseThrow(() -> ChainSettings.undivided(config))));
     }
-    if (!ChainSettings.automatic(config)
+    if (!StagesSection.of(config).automatic()
         || plan.offer().workers() > 1
         || plan.joined().keepsParts(run)) {
       return Optional.empty();

@@ -56,17 +56,10 @@ final class NodeStage implements NodeWork {
   @Override
   public int start(
       ActorContext<?> context, WorkerRole.Plan plan, long run, TensorPort port, NodeFacts facts) {
-    leave =
-        StageActor.spawn(
-            context,
-            new StageSetup(
-                plan.offer().key(),
-                facts,
-                parts,
-                port,
-                threads,
-                plan.notices(),
-                plan.offer().listener()));
+    var offer = plan.offer();
+    var setup =
+        new StageSetup(offer.key(), facts, parts, port, threads, plan.notices(), offer.listener());
+    leave = StageActor.spawn(context, setup);
     return 1;
   }
 

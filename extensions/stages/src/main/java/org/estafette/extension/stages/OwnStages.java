@@ -24,17 +24,11 @@ final class OwnStages implements AutoCloseable {
     }
     for (int i = 0; i < opened.size(); i++) {
       StageParts parts = opened.get(i);
-      Runnable _ =
-          StageActor.spawn(
-              context,
-              new StageSetup(
-                  "local-" + i,
-                  NodeStage.factsOf(parts, "same process"),
-                  parts,
-                  port,
-                  threads,
-                  _ -> {}, // The coordinator shows the chain as a whole.
-                  WorkerListener.NONE));
+      var facts = NodeStage.factsOf(parts, "same process");
+      // It tells nothing, because the coordinator shows the chain as a whole.
+      var setup =
+          new StageSetup("local-" + i, facts, parts, port, threads, _ -> {}, WorkerListener.NONE);
+      Runnable _ = StageActor.spawn(context, setup);
     }
   }
 

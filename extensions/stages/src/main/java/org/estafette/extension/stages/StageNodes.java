@@ -28,15 +28,11 @@ public final class StageNodes implements NodeExtension {
 
   @Override
   public void startHosts(Local local) {
-    local
-        .parts()
-        .localHosts()
-        .map(LocalStages.class::cast)
-        .ifPresent(hosts -> {
-          OwnStages stages = new OwnStages();
-          local.onRelease().accept(stages::close);
-          stages.start(local.guardian(), local.parts(), hosts, local.port());
-        });
+    if (local.parts().localHosts().orElse(null) instanceof LocalStages hosts) {
+      OwnStages stages = new OwnStages();
+      local.onRelease().accept(stages::close);
+      stages.start(local.guardian(), local.parts(), hosts, local.port());
+    }
   }
 
   @Override

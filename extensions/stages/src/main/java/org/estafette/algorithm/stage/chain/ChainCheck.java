@@ -8,18 +8,12 @@ import org.estafette.algorithm.stage.Pass;
 import org.estafette.algorithm.stage.Schedule;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.InnerOptimizer;
-import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
 /** Says what a chain cannot do, so that a run can be refused before it starts. */
 final class ChainCheck {
   private ChainCheck() {}
-
-  /** Why stages cannot train like this; empty if they can. */
-  static Optional<String> refusal(TrainerOptions options) {
-    return refusal(options.optimizer());
-  }
 
   /** Why stages cannot use this inner optimizer; empty if they can. */
   static Optional<String> refusal(InnerOptimizer optimizer) {

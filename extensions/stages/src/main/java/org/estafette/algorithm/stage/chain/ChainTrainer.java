@@ -101,7 +101,7 @@ public final class ChainTrainer implements LocalTrainer {
         ofStages.size(),
         plan.size());
     Optional<String> refusal =
-        ChainCheck.refusal(options).or(() -> ChainCheck.refusal(schedule, plan));
+        ChainCheck.refusal(options.optimizer()).or(() -> ChainCheck.refusal(schedule, plan));
     if (refusal.isPresent()) {
       throw new IllegalArgumentException(refusal.get());
     }

@@ -10,7 +10,8 @@ public interface LayerCosts {
   double work(LayerRange range);
 
   /**
-   * The bytes that a stage needs for a range. They must not fall as the range grows.
+   * The bytes that a stage needs for a range. They must not fall as the range grows. A placement
+   * asks many times for the same ones.
    *
    * @param stage its place in the chain, from 0; early ones have more micro-batches in flight
    * @param recompute whether it keeps only their inputs

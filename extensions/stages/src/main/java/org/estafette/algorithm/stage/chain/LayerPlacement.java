@@ -2,9 +2,7 @@ package org.estafette.algorithm.stage.chain;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleBiFunction;
@@ -89,11 +87,8 @@ public final class LayerPlacement {
     }
   }
 
-  private record Need(LayerRange range, int stage, int stages, boolean recompute) {}
-
   private final LayerCosts costs;
   private final ToDoubleBiFunction<Host, Host> links;
-  private final Map<Need, Long> needs = new HashMap<>();
 
   /**
    * @param links bytes per second between two hosts, in the slower direction; 0 if they cannot
@@ -301,7 +296,7 @@ public final class LayerPlacement {
               host,
               range,
               recompute,
-              memory(range, stage, stages, recompute),
+              costs.memory(range, stage, stages, recompute),
               seconds(host, range, recompute),
               stages > 1 && least(grown(range), stage, stages) > host.memory()));
       // A stage in the middle sends to both of its neighbours, over the same line.
@@ -336,16 +331,11 @@ public final class LayerPlacement {
   }
 
   private boolean recomputes(Host host, LayerRange range, int stage, int stages) {
-    return memory(range, stage, stages, false) > host.memory();
+    return costs.memory(range, stage, stages, false) > host.memory();
   }
 
   private long least(LayerRange range, int stage, int stages) {
-    return Math.min(memory(range, stage, stages, false), memory(range, stage, stages, true));
-  }
-
-  private long memory(LayerRange range, int stage, int stages, boolean recompute) {
-    return needs.computeIfAbsent(
-        new Need(range, stage, stages, recompute),
-        _ -> costs.memory(range, stage, stages, recompute));
+    return Math.min(
+        costs.memory(range, stage, stages, false), costs.memory(range, stage, stages, true));
   }
 }

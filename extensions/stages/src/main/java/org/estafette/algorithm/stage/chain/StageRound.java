@@ -10,6 +10,7 @@ import org.estafette.algorithm.PacketSender;
 import org.estafette.algorithm.stage.Pass;
 import org.estafette.algorithm.stage.Schedule;
 import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.notice.Require;
 import org.estafette.notice.Texts;
 import org.jspecify.annotations.Nullable;
 
@@ -90,9 +91,7 @@ final class StageRound implements AutoCloseable {
   }
 
   private void begin(ChainMessage.Begin message) {
-    if (begin != null) {
-      throw new IllegalArgumentException("a second beginning of a round (expected one)");
-    }
+    Require.argument(begin == null, "a second beginning of a round (expected one)");
     if (message.length() != work.length()
         || !message.tied().stream().allMatch(span -> span.within(work.length()))) {
       throw new IllegalArgumentException(

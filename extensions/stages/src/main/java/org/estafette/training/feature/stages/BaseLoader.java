@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Where a stage host takes frozen weights from: a copy on its own disk, or else the run. */
 final class BaseLoader implements StageBase.Loader {
   private final RunConfig config;
-  private final StageSource source;
+  private final StageFiles source;
   private final Consumer<Notice> notices;
 
   /** This machine's copy of the run's model; null if it has none. */
@@ -42,7 +42,7 @@ final class BaseLoader implements StageBase.Loader {
       RunConfig config,
       Layout whole,
       LoraLayout adapters,
-      StageSource source,
+      StageFiles source,
       Consumer<Notice> notices) {
     this.config = config;
     this.source = source;

@@ -10,11 +10,6 @@ import org.estafette.training.config.setting.ConfigException;
 public final class ChainSettings {
   private ChainSettings() {}
 
-  /** Whether a machine on which the model does not fit may become a stage. */
-  public static boolean automatic(RunConfig config) {
-    return StagesSection.of(config).automatic();
-  }
-
   /** Whether stages may turn up: because the run asks for them, or for lack of memory. */
   public static boolean wanted(RunConfig config) {
     return StagesSection.of(config).count() != 1;

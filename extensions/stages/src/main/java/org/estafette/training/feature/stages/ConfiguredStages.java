@@ -74,19 +74,13 @@ public final class ConfiguredStages {
    * call, which only a coordinator makes.
    */
   public static Optional<ConfiguredStages> find(RunParts parts) {
-    if (!StageChoice.isAllowedIn(parts.plan())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        parts.part(
-            ConfiguredStages.class,
-            () ->
-                new ConfiguredStages(
-                    parts.plan(),
-                    parts.feed(),
-                    parts.model(),
-                    parts.devices(),
-                    parts.leastOfWorker())));
+    Supplier<ConfiguredStages> build =
+        () ->
+            new ConfiguredStages(
+                parts.plan(), parts.feed(), parts.model(), parts.devices(), parts.leastOfWorker());
+    return StageChoice.isAllowedIn(parts.plan())
+        ? Optional.of(parts.part(ConfiguredStages.class, build))
+        : Optional.empty();
   }
 
   /** The work and the memory of ranges of layers. Work is counted in multiply-adds. */

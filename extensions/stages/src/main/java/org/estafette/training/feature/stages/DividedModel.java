@@ -79,7 +79,7 @@ final class DividedModel {
   }
 
   /** Where a node takes frozen weights from; without adapters it is never asked. */
-  StageBase.Loader loader(StageSource source, Consumer<Notice> notices) {
+  StageBase.Loader loader(StageFiles source, Consumer<Notice> notices) {
     return adapters == null
         ? source::weights
         : new BaseLoader(config, architecture, adapters, source, notices);

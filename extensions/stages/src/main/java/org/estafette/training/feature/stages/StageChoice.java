@@ -13,7 +13,6 @@ import static org.estafette.training.plan.Question.ENGINE;
 import static org.estafette.training.plan.Terms.Limit.when;
 
 import java.util.Optional;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.plan.Choice;
 import org.estafette.training.plan.Facts;
@@ -121,10 +120,8 @@ public enum StageChoice implements Choice {
 
   private static Optional<String> ofStages(
       RunPlan plan, boolean broken, String format, Object... values) {
+    String count = StagesSection.of(plan.config()).inWords();
     return when(broken, format, values)
-        .map(why ->
-            Texts.format(
-                "this run cannot have %s stages: %s",
-                StagesSection.of(plan.config()).inWords(), why));
+        .map(why -> "this run cannot have " + count + " stages: " + why);
   }
 }

@@ -25,9 +25,9 @@ import org.estafette.training.files.ListedFile;
 
 /**
  * What a stage host fetches: the tensors of its layers, and nothing else. Each layer is an entry of
- * the cache, so a range that changes fetches only what is new.
+ * the cache, so a range that changes fetches only what is new. Its methods may block for long.
  */
-public final class StageFiles implements StageSource {
+public final class StageFiles implements AutoCloseable {
   private final RunConfig config;
   private final ExtraFiles files;
   private final StageFacts facts;
@@ -52,17 +52,22 @@ public final class StageFiles implements StageSource {
     }
   }
 
-  @Override
   public StageFacts facts() {
     return facts;
   }
 
-  @Override
+  /** Where this machine may have a copy of {@code model.init}; it has not been checked. */
   public Optional<Path> copy() {
     return ExtraFiles.copyOfModel(config);
   }
 
-  @Override
+  /**
+   * These tensors of the frozen model, in the run's format. Those of an earlier call that are not
+   * among them may be removed from the disk.
+   *
+   * @throws IOException if the link fails for too long, or the thread is interrupted
+   * @throws ConfigException if trying again cannot help
+   */
   public StoredWeights weights(Layout tensors) throws IOException {
     Map<String, TensorList.Tensor> listed = listed(tensors);
     Map<String, List<ListedFile>> layers = new LinkedHashMap<>();

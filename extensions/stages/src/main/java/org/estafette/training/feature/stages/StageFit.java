@@ -83,7 +83,7 @@ public final class StageFit implements OtherFit {
     }
     RunSize size = whole.smallest().base().map(wanted::withBase).orElse(wanted);
     String missing =
-        ((ChainSettings.automatic(plan.config()) ? "" : "--stages auto ")
+        ((StagesSection.of(plan.config()).automatic() ? "" : "--stages auto ")
                 + (plan.othersCanJoin() ? "" : "--invite"))
             .strip();
     if (!missing.isEmpty()) {

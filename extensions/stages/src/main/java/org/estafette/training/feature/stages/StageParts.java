@@ -95,7 +95,7 @@ public final class StageParts implements AutoCloseable {
    * @throws ConfigException if not even a layer fits, or the configuration cannot be used here
    */
   public static StageParts open(
-      RunConfig config, StageSource source, boolean ownDriver, Consumer<Notice> notices) {
+      RunConfig config, StageFiles source, boolean ownDriver, Consumer<Notice> notices) {
     UserCache.limit(config.network().files().cacheSize());
     WorkerDevices devices = null;
     try {
@@ -151,7 +151,7 @@ public final class StageParts implements AutoCloseable {
 
   private static StageParts open(
       RunConfig config,
-      StageSource source,
+      StageFiles source,
       WorkerDevices devices,
       boolean ownDriver,
       Consumer<Notice> notices) {

@@ -34,6 +34,6 @@ class ChainOptimizersTest {
             ChainCheck.refusal(
                 provider.create(OptionValues.of(provider.methodInfo().options(), Map.of()))))
         .hasValueSatisfying(reason -> assertThat(reason).contains("whole model"));
-    assertThat(ChainCheck.refusal(run.options)).isEmpty();
+    assertThat(ChainCheck.refusal(run.options.optimizer())).isEmpty();
   }
 }
