@@ -16,7 +16,7 @@ public class ModelFileException extends IOException {
   }
 
   @FormatMethod
-  public static ModelFileException of(String format, @Nullable Object... values) {
+  public static ModelFileException formatted(String format, @Nullable Object... values) {
     return new ModelFileException(Texts.format(format, values));
   }
 }

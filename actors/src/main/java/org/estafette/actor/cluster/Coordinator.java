@@ -27,7 +27,6 @@ import org.estafette.actor.worker.WorkerListener;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.server.ServerState;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.Extensions;
 import org.estafette.training.config.setting.ConfigException;
@@ -129,11 +128,10 @@ public final class Coordinator extends Role implements AutoCloseable {
     RunConfig config = plan.parts().config();
     if (config.withoutServer()
         && config.workers().count() > WorkerMessage.LiveWorkers.MAX_WORKERS) {
-      throw new ConfigException(
-          Texts.format(
-              "estafette.workers.count = %s with strategy = %s (expected at most %s because each"
-                  + " worker must know all others; a simulated run may have more)",
-              config.workers().count(), config.strategy(), WorkerMessage.LiveWorkers.MAX_WORKERS));
+      throw ConfigException.formatted(
+          "estafette.workers.count = %s with strategy = %s (expected at most %s because each"
+              + " worker must know all others; a simulated run may have more)",
+          config.workers().count(), config.strategy(), WorkerMessage.LiveWorkers.MAX_WORKERS);
     }
     if (plan.localWorkers() > 0) {
       Extensions.all(RunExtension.class).forEach(extension -> extension.checkLocal(config));

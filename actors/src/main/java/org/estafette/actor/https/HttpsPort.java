@@ -112,11 +112,10 @@ public final class HttpsPort implements AutoCloseable {
                   + " --set gateway.port=N",
               port, host));
     }
-    return new ConfigException(
-        Texts.format(
-            "the gateway cannot listen on %s, port %d: %s (expected an address of this machine, and"
-                + " a port that this user may open)",
-            host, port, e.getMessage()));
+    return ConfigException.formatted(
+        "the gateway cannot listen on %s, port %d: %s (expected an address of this machine, and"
+            + " a port that this user may open)",
+        host, port, e.getMessage());
   }
 
   /** Only this older interface sets the defaults, which the streams of Akka's WebSockets use. */

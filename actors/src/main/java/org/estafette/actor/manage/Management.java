@@ -196,11 +196,10 @@ public final class Management implements AutoCloseable {
                 port, host));
       }
       if (text.contains("Cannot assign requested address") || t instanceof BindException) {
-        return new ConfigException(
-            Texts.format(
-                "estafette.management.host = %s cannot be bound to port %s: %s (expected an address"
-                    + " of this machine)",
-                host, port, text));
+        return ConfigException.formatted(
+            "estafette.management.host = %s cannot be bound to port %s: %s (expected an address"
+                + " of this machine)",
+            host, port, text);
       }
     }
     return new IllegalStateException("management could not be bound to " + host + ":" + port, e);

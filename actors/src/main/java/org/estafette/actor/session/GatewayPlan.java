@@ -78,10 +78,8 @@ public record GatewayPlan(
    */
   public static List<GatewayAddress> parse(List<String> hosts, int port) {
     if (hosts.size() > Invitation.MAX_ADDRESSES) {
-      throw new ConfigException(
-          Texts.format(
-              "%s addresses in --host (expected at most %s)",
-              hosts.size(), Invitation.MAX_ADDRESSES));
+      throw ConfigException.formatted(
+          "%s addresses in --host (expected at most %s)", hosts.size(), Invitation.MAX_ADDRESSES);
     }
     return hosts.stream().map(host -> GatewayAddress.parse(host, port)).distinct().toList();
   }

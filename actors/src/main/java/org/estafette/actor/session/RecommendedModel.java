@@ -80,11 +80,10 @@ public final class RecommendedModel {
    */
   public Path orRefuse(Consumer<Notice> notices) {
     if (verdict != null && recommends(Recommended.NONE)) {
-      throw new ConfigException(
-          Texts.format(
-              "the verdict of %s recommends none of its models (expected \"last\" or \"best\"). %s"
-                  + " To take its last checkpoint all the same, name %s",
-              given, String.join(" ", verdict.warnings()), run.checkpoints()));
+      throw ConfigException.formatted(
+          "the verdict of %s recommends none of its models (expected \"last\" or \"best\"). %s"
+              + " To take its last checkpoint all the same, name %s",
+          given, String.join(" ", verdict.warnings()), run.checkpoints());
     }
     if (verdict == null && Files.isDirectory(run.best()) && Files.isDirectory(run.checkpoints())) {
       notices.accept(

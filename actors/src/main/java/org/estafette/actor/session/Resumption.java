@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import org.estafette.actor.control.Origin;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.checkpoint.CheckpointStore;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -39,12 +38,11 @@ public record Resumption(
       throws IOException {
     return of(newest(folder, checkpoints, notices), folder, checkpoints, budget)
         .orElseThrow(() ->
-            new ConfigException(
-                Texts.format(
-                    "the run in %s has finished its %s tokens; train it further with %s --resume",
-                    folder.path(),
-                    budget.tokens(),
-                    budget.byEpochs() ? "a larger --epochs N" : "--tokens N")));
+            ConfigException.formatted(
+                "the run in %s has finished its %s tokens; train it further with %s --resume",
+                folder.path(),
+                budget.tokens(),
+                budget.byEpochs() ? "a larger --epochs N" : "--tokens N"));
   }
 
   /** Reads a checkpoint; empty if the run has nothing left to do. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
 
@@ -48,11 +47,10 @@ public final class SharedFolder {
       }
     }
     if (!weakness.isEmpty()) {
-      throw new ConfigException(
-          Texts.format(
-              "--job with %s on %s, where two tasks could both coordinate (expected a local disk,"
-                  + " Lustre, or NFS 3 or later without nocto); choose another --out",
-              folder, weakness));
+      throw ConfigException.formatted(
+          "--job with %s on %s, where two tasks could both coordinate (expected a local disk,"
+              + " Lustre, or NFS 3 or later without nocto); choose another --out",
+          folder, weakness);
     }
   }
 

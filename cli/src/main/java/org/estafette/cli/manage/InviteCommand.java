@@ -20,7 +20,6 @@ import org.estafette.cli.client.TextTable;
 import org.estafette.cli.print.JoinLines;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.cli.train.FolderChoice;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
@@ -231,11 +230,10 @@ public final class InviteCommand implements Callable<Integer> {
   }
 
   private static ConfigException noGateway(RunFolder folder) {
-    return new ConfigException(
-        Texts.format(
-            "%s has no gateway (expected a run with --invite); stop it, and continue it with"
-                + " `estafette train --resume --invite --out %s`",
-            folder.path(), folder.path()));
+    return ConfigException.formatted(
+        "%s has no gateway (expected a run with --invite); stop it, and continue it with"
+            + " `estafette train --resume --invite --out %s`",
+        folder.path(), folder.path());
   }
 
   /** The time that a value of {@code --expires} stands for; null for never. */

@@ -29,7 +29,6 @@ import org.estafette.format.data.folder.SplitUse;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.ConfigReader;
@@ -260,10 +259,8 @@ public final class EvaluateCommand implements Callable<Integer> {
   public static Path configOf(StoredCheckpoint checkpoint, String command) {
     Path conf = RunFolder.ofCheckpoint(checkpoint.folder()).config();
     if (!Files.isRegularFile(conf)) {
-      throw new ConfigException(
-          Texts.format(
-              "there is no %s: %s needs the run folder that the checkpoint belongs to",
-              conf, command));
+      throw ConfigException.formatted(
+          "there is no %s: %s needs the run folder that the checkpoint belongs to", conf, command);
     }
     return conf;
   }
@@ -341,12 +338,11 @@ public final class EvaluateCommand implements Callable<Integer> {
 
   private void refuseFormat() {
     if (inference.given().isPresent()) {
-      throw new ConfigException(
-          Texts.format(
-              "--base-format %s for %s, which is measured in float32 (expected adapters, or a"
-                  + " built-in language model with cross-entropy, and neither --gradients nor an"
-                  + " average of parameters)",
-              inference.format, location));
+      throw ConfigException.formatted(
+          "--base-format %s for %s, which is measured in float32 (expected adapters, or a"
+              + " built-in language model with cross-entropy, and neither --gradients nor an"
+              + " average of parameters)",
+          inference.format, location);
     }
   }
 

@@ -257,14 +257,13 @@ public final class ExportCommand implements Callable<Integer> {
   /** No file of a folder can keep transformers from overruling a tokenizer by the model's type. */
   private void checkTokens(Tokenizer tokenizer, ModelArchitecture form) throws ModelFileException {
     if (!PortableTokenizer.keepsTokensBeside(tokenizer, form.type())) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s was trained on other tokens than Transformers finds beside a model of the type"
-                  + " %s, whose rules for splitting text it applies to every tokenizer (expected"
-                  + " the same tokens); export a GGUF file, which keeps the trained tokens, or"
-                  + " train it further in a new run with --model %s, which takes those of"
-                  + " Transformers",
-              path, form.type(), path));
+      throw ModelFileException.formatted(
+          "%s was trained on other tokens than Transformers finds beside a model of the type"
+              + " %s, whose rules for splitting text it applies to every tokenizer (expected"
+              + " the same tokens); export a GGUF file, which keeps the trained tokens, or"
+              + " train it further in a new run with --model %s, which takes those of"
+              + " Transformers",
+          path, form.type(), path);
     }
   }
 

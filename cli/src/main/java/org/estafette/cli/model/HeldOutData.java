@@ -101,11 +101,10 @@ record HeldOutData(Path folder, RunConfig run) {
   }
 
   ConfigException refusal(Object model) {
-    return new ConfigException(
-        Texts.format(
-            "evaluate %s on what %s has held out (expected a run on text or chats, and the folder"
-                + " or name of a model with the same tokenizer, such as its base); to compare any"
-                + " two models, give both the same file with --data",
-            model, folder));
+    return ConfigException.formatted(
+        "evaluate %s on what %s has held out (expected a run on text or chats, and the folder"
+            + " or name of a model with the same tokenizer, such as its base); to compare any"
+            + " two models, give both the same file with --data",
+        model, folder);
   }
 }

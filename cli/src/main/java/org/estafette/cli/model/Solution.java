@@ -13,7 +13,6 @@ import org.estafette.algorithm.data.Dataset;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.section.ModelSection;
 import org.estafette.training.config.setting.ConfigException;
@@ -92,9 +91,8 @@ record Solution(
 
   private ConfigException differs(
       Solution other, String what, @Nullable Object seen, @Nullable Object expected) {
-    return new ConfigException(
-        Texts.format(
-            "--other %s is another model: %s %s (expected %s, as in %s)",
-            other.path, what, seen, expected, path));
+    return ConfigException.formatted(
+        "--other %s is another model: %s %s (expected %s, as in %s)",
+        other.path, what, seen, expected, path);
   }
 }

@@ -366,10 +366,9 @@ public final class NodeCommand implements Callable<Integer>, TrainingProgram.Own
     if (!settings.isEmpty() || machine.workers != null || standby != null || program.given()) {
       String other =
           standby != null ? "--standby" : program.given() ? "a program" : "options for workers";
-      throw new ConfigException(
-          Texts.format(
-              "%s with %s (expected none: %s; start another node for the rest)",
-              duty.option(), other, duty.limit()));
+      throw ConfigException.formatted(
+          "%s with %s (expected none: %s; start another node for the rest)",
+          duty.option(), other, duty.limit());
     }
   }
 

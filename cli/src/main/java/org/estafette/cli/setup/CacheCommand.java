@@ -14,7 +14,6 @@ import org.estafette.cache.UserCache;
 import org.estafette.cli.process.ExitStatus;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.notice.Notices;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.text.Json;
 import picocli.CommandLine.Command;
@@ -112,11 +111,10 @@ public final class CacheCommand implements Callable<Integer> {
         cache.list().forEach(listed -> unknown.removeIf(listed.entry().id()::equals));
       }
       if (!unknown.isEmpty()) {
-        throw new ConfigException(
-            Texts.format(
-                "the cache has no %s (expected an ID that `estafette cache` lists, or one of the"
-                    + " kinds %s); nothing was removed",
-                VisibleText.of(String.join(", ", unknown)), String.join(", ", kinds)));
+        throw ConfigException.formatted(
+            "the cache has no %s (expected an ID that `estafette cache` lists, or one of the"
+                + " kinds %s); nothing was removed",
+            VisibleText.of(String.join(", ", unknown)), String.join(", ", kinds));
       }
     }
   }

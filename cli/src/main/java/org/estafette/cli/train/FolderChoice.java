@@ -16,7 +16,6 @@ import org.estafette.cli.client.ManagementFile;
 import org.estafette.cli.job.JobLine;
 import org.estafette.cli.job.TaskSettings;
 import org.estafette.cli.print.SummaryPrinter;
-import org.estafette.notice.Texts;
 import org.estafette.platform.Folders;
 import org.estafette.training.checkpoint.HeartbeatFile;
 import org.estafette.training.config.Request;
@@ -70,11 +69,10 @@ public final class FolderChoice {
     }
     if (options.out != null
         && !(Files.exists(options.out) && Files.isSameFile(named, options.out))) {
-      throw new ConfigException(
-          Texts.format(
-              "--resume %s with --out %s (expected one folder, since a run continues in its own);"
-                  + " to keep the run as it is, resume a copy",
-              named, options.out));
+      throw ConfigException.formatted(
+          "--resume %s with --out %s (expected one folder, since a run continues in its own);"
+              + " to keep the run as it is, resume a copy",
+          named, options.out);
     }
     options.out = named;
     options.conf = null;
@@ -124,13 +122,12 @@ public final class FolderChoice {
     // A copy of the folder names the same process, but gets no heartbeats. Nor does a frozen run.
     if ((ManagementFile.isRunning(folder.path()) || Files.exists(JobLine.file(folder)))
         && new HeartbeatFile(folder.checkpoints(), System::nanoTime).awaitBeat()) {
-      throw new ConfigException(
-          Texts.format(
-              "--resume: the run in %s is still active (expected one that has ended); watch it with"
-                  + " `%s`, or end it first with `%s`",
-              folder.path(),
-              SummaryPrinter.command("status --run", folder.path()),
-              SummaryPrinter.command("stop --run", folder.path())));
+      throw ConfigException.formatted(
+          "--resume: the run in %s is still active (expected one that has ended); watch it with"
+              + " `%s`, or end it first with `%s`",
+          folder.path(),
+          SummaryPrinter.command("status --run", folder.path()),
+          SummaryPrinter.command("stop --run", folder.path()));
     }
   }
 

@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Set;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.cli.options.TypedValues;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
@@ -132,11 +131,10 @@ public final class HyperparameterOptions {
     }
     int parts = DeclaredKeys.reader(request.ofUser().tree()).get(ModelSection.ACCUMULATE);
     if (batch % parts != 0) {
-      throw new ConfigException(
-          Texts.format(
-              "--batch %s with model.accumulate = %s (expected a multiple of %s: --batch is the"
-                  + " whole step, and model.accumulate the number of its parts)",
-              batch, parts, parts));
+      throw ConfigException.formatted(
+          "--batch %s with model.accumulate = %s (expected a multiple of %s: --batch is the"
+              + " whole step, and model.accumulate the number of its parts)",
+          batch, parts, parts);
     }
     return request.withGiven(
         given.withDerived(BATCH, batch / parts, "--batch, divided by model.accumulate"));
@@ -150,10 +148,9 @@ public final class HyperparameterOptions {
     if (!request.isNew()) {
       int begun = request.asBegun().model().lora().map(LoraConfig::rank).orElse(0);
       if (begun != rank) {
-        throw new ConfigException(
-            Texts.format(
-                "--rank %s for a run that %s (expected no --rank with --resume, or a new run)",
-                rank, begun == 0 ? "trains all weights" : "began with rank " + begun));
+        throw ConfigException.formatted(
+            "--rank %s for a run that %s (expected no --rank with --resume, or a new run)",
+            rank, begun == 0 ? "trains all weights" : "began with rank " + begun);
       }
     } else if (request.known().model() == null) {
       ModelSection ofFile = request.withGiven(request.given().without(RANK)).resolve().model();
@@ -171,11 +168,10 @@ public final class HyperparameterOptions {
       int exponent = (int) Math.log10(given);
       String digits =
           BigDecimal.valueOf(given).movePointLeft(exponent).stripTrailingZeros().toPlainString();
-      throw new ConfigException(
-          Texts.format(
-              "%s would ruin the model (expected a rate far below 1 for %s); did you mean --lr"
-                  + " %se-%s?",
-              given().get(RATE), optimizer, digits, exponent));
+      throw ConfigException.formatted(
+          "%s would ruin the model (expected a rate far below 1 for %s); did you mean --lr"
+              + " %se-%s?",
+          given().get(RATE), optimizer, digits, exponent);
     }
   }
 }

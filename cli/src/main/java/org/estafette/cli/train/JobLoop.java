@@ -38,7 +38,6 @@ import org.estafette.cli.progress.NodeDisplay;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
-import org.estafette.notice.Texts;
 import org.estafette.platform.PlatformProcesses;
 import org.estafette.training.checkpoint.ServerGenerations;
 import org.estafette.training.config.ConfigReader;
@@ -223,11 +222,10 @@ final class JobLoop {
   private void checkLine() throws IOException {
     String difference = line.difference(folder);
     if (!difference.isEmpty()) {
-      throw new ConfigException(
-          Texts.format(
-              "--job: %s (expected the same line for all tasks of %s); choose another --out, or"
-                  + " change the run with --resume while it has no other tasks",
-              difference, folder.path()));
+      throw ConfigException.formatted(
+          "--job: %s (expected the same line for all tasks of %s); choose another --out, or"
+              + " change the run with --resume while it has no other tasks",
+          difference, folder.path());
     }
   }
 

@@ -25,7 +25,6 @@ import org.estafette.history.HistoryListener;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
 import org.estafette.notice.Notices;
-import org.estafette.notice.Texts;
 import org.estafette.simulation.SimulationState;
 import org.estafette.training.checkpoint.CheckpointException;
 import org.estafette.training.checkpoint.StoredCheckpoint;
@@ -103,12 +102,11 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     double room = (double) Math.max(ProcessMemory.available(), config.device().memory());
     if (least > room) {
-      throw new ConfigException(
-          Texts.format(
-              "the simulation needs at least %,.1f GB of memory (expected at most the %,.1f GB"
-                  + " available); choose fewer --workers, a smaller --batch or --context, or a"
-                  + " smaller model",
-              least / 1e9, room / 1e9));
+      throw ConfigException.formatted(
+          "the simulation needs at least %,.1f GB of memory (expected at most the %,.1f GB"
+              + " available); choose fewer --workers, a smaller --batch or --context, or a"
+              + " smaller model",
+          least / 1e9, room / 1e9);
     }
   }
 

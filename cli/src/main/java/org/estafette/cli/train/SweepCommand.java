@@ -18,7 +18,6 @@ import org.estafette.cli.options.TrainingProgram;
 import org.estafette.cli.options.TypedOptions;
 import org.estafette.cli.print.ReadProgressPrinter;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.ConfigWriter;
 import org.estafette.training.config.Request;
@@ -330,13 +329,12 @@ public final class SweepCommand implements Callable<Integer>, TrainingProgram.Ow
       changed.add(options.conf.toString());
     }
     if (!changed.isEmpty()) {
-      throw new ConfigException(
-          Texts.format(
-              "--resume with %s: the sweep in %s began otherwise (expected only %s to change; for"
-                  + " other settings, begin a new sweep)",
-              String.join(", ", changed),
-              folder.path(),
-              begun == null ? "--trials and --time" : "more seeds or `against`"));
+      throw ConfigException.formatted(
+          "--resume with %s: the sweep in %s began otherwise (expected only %s to change; for"
+              + " other settings, begin a new sweep)",
+          String.join(", ", changed),
+          folder.path(),
+          begun == null ? "--trials and --time" : "more seeds or `against`");
     }
     if (!Files.isDirectory(Path.of(plan.directory()))) {
       throw new ConfigException(

@@ -14,7 +14,6 @@ import org.estafette.cli.options.OptionProvider;
 import org.estafette.cli.options.ProvidedOptions;
 import org.estafette.cli.options.ScoreOptions;
 import org.estafette.cli.options.TypedValues;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.ConfigReader;
 import org.estafette.training.config.Request;
 import org.estafette.training.config.RunConfig;
@@ -326,9 +325,8 @@ public final class TrainingOptions {
     }
     return BundledFaultPlans.find(given)
         .orElseThrow(() ->
-            new ConfigException(
-                Texts.format(
-                    "--faults %s (expected a file, or one of %s)",
-                    given, String.join(", ", BundledFaultPlans.names()))));
+            ConfigException.formatted(
+                "--faults %s (expected a file, or one of %s)",
+                given, String.join(", ", BundledFaultPlans.names())));
   }
 }

@@ -196,7 +196,7 @@ final class WorkerChildren implements AutoCloseable {
     supervisor.stopRestarting();
   }
 
-  private List<String> command(int index) {
+  List<String> command(int index) {
     List<String> command = ChildJvm.command(logs.resolve(key(index) + ".log"), List.of());
     command.addAll(List.of("node", "--join", join, "--key", key(index)));
     command.addAll(List.of("--index", Integer.toString(index)));

@@ -181,7 +181,7 @@ final class GgufWriter {
     float largest = tensor.type().largest();
     for (float x : row) {
       if (Float.isNaN(x) || Math.abs(x) > largest) {
-        throw ModelFileException.of(
+        throw ModelFileException.formatted(
             "the tensor %s holds %s, which %s cannot store (expected a number of at most %.5g);"
                 + " %s",
             tensor.name(),

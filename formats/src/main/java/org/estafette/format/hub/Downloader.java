@@ -80,7 +80,7 @@ record Downloader(
     long free = cache.freeBytes();
     // Some network file systems report no size at all.
     if (free > 0 && bytes > free) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s needs %s, but the disk of %s has %s free; make room, or name another folder in"
               + " HF_HUB_CACHE",
           pinned.repository(), Sizes.bytes(bytes), cache, Sizes.bytes(free));
@@ -116,7 +116,7 @@ record Downloader(
       throw Objects.requireNonNull(e.getCause());
     }
     if (!hash.equals(file.tag())) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s: %s arrived damaged twice, with the hash %s (expected %s); check the proxy or"
               + " mirror, if you use one",
           pinned.repository(), file.name(), hash, file.tag());

@@ -257,7 +257,7 @@ public final class Hub {
       throws IOException {
     String commit = cache.commit(name);
     if (commit == null) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s: there is no such folder, the cache %s has no such model, and %s",
           name, settings.cache(), reason);
     }

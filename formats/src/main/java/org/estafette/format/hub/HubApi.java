@@ -295,7 +295,7 @@ final class HubApi implements AutoCloseable {
     String linked = answer.header("X-Linked-Size");
     String size = linked.isEmpty() ? answer.header("Content-Length") : linked;
     if (!RemoteFile.isTag(tag) || !size.matches("[0-9]{1,16}")) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s: %s gives no hash or no size of %s, so it could not be checked (expected the Hub's"
               + " ETag and Content-Length)",
           pinned, http().endpoint(), file);

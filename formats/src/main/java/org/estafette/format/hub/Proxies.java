@@ -72,7 +72,7 @@ final class Proxies extends ProxySelector {
     }
     URI proxy = parse(given.contains("://") ? given : "http://" + given);
     if (proxy == null) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s_PROXY or ALL_PROXY is %s (expected http://[user:password@]host[:port], or the"
               + " same with socks5 or socks5h, with special characters in %%XX form)",
           target.getScheme().toUpperCase(Locale.ROOT),

@@ -128,7 +128,7 @@ public final class Snapshot {
 
   private boolean isCached(String file) throws ModelFileException {
     if (!(name.dataSet() ? NESTED : FILE).matcher(file).matches()) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s refers to %s (expected a file in the same folder)",
           name, file.replaceAll("\\p{Cc}", "?"));
     }

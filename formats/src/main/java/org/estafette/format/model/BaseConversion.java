@@ -166,7 +166,7 @@ final class BaseConversion {
         n,
         GRAIN);
     if (broken.get() || overflows.get()) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s: %s has %s",
           model,
           e.tensor().name(),

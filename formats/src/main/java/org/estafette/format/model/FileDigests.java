@@ -149,7 +149,7 @@ public record FileDigests(Map<String, String> sha256) {
     for (String name : names) {
       String digest = seen.sha256.get(name);
       if (digest == null || !digest.equals(sha256.get(name))) {
-        throw ModelFileException.of(
+        throw ModelFileException.formatted(
             "%s %s (expected SHA-256 %s): this is not the %s that training began with; give"
                 + " the folder of that one with --base DIR",
             Files.isDirectory(path) ? path.resolve(name) : path,

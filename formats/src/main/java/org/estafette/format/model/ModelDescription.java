@@ -48,7 +48,8 @@ public record ModelDescription(Path folder, String location, String config) {
           ModelFolder.hasAdapters(folder)
               ? "a whole model, and not an adapter"
               : "a folder with that file and a tokenizer, in Hugging Face format";
-      throw ModelFileException.of("%s has no %s (expected %s)", path, ModelFolder.CONFIG, expected);
+      throw ModelFileException.formatted(
+          "%s has no %s (expected %s)", path, ModelFolder.CONFIG, expected);
     }
     GitLfs.refusePointer(config);
     return new ModelDescription(

@@ -99,7 +99,7 @@ public record ModelFolder(
     }
     refuseGguf(path);
     if (!is(path)) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s is not a model folder (expected %s, model.safetensors and a tokenizer's files, in"
               + " Hugging Face format)",
           path, CONFIG);
@@ -145,7 +145,7 @@ public record ModelFolder(
   private static ModelFolder openAdapter(Path path, AdapterConfig config, @Nullable Path moved)
       throws IOException {
     if (WeightFiles.hasFullModel(path)) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s has both a model's weights and %s (expected one of them); move the adapter to a"
               + " folder of its own",
           path, AdapterConfig.NAME);
@@ -368,7 +368,7 @@ public record ModelFolder(
    */
   public void checkTokenizer(Path folder) throws IOException {
     if (vocabularyFile(folder) == null && form.vocabulary() != GptConfig.BYTES) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s has no tokenizer (expected tokenizer.json, since the model has %,d tokens); save"
               + " the model's tokenizer into that folder",
           folder, form.vocabulary());

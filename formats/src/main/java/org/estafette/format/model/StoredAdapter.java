@@ -196,7 +196,7 @@ public final class StoredAdapter {
       }
     }
     if (!unused.isEmpty()) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s: no use for %s (expected only tensors that %s calls for, in a model like %s)",
           path, ModelFolder.some(new ArrayList<>(unused)), AdapterConfig.NAME, base.path());
     }
@@ -307,7 +307,7 @@ public final class StoredAdapter {
     }
     for (LowRank adapter : layout.lowRank()) {
       if (form.isUnadaptable(adapter.matrix())) {
-        throw ModelFileException.of(
+        throw ModelFileException.formatted(
             "%s adapts %s (expected only linear layers that every token passes, and no experts"
                 + " or routers)%s",
             path, adapter.module(), remedy);
@@ -318,7 +318,7 @@ public final class StoredAdapter {
       UnaryOperator<String> names = base.form().names(original.names());
       for (Map.Entry<String, String> e : frozen.entrySet()) {
         if (!own.hasSameValues(e.getValue(), original, names.apply(e.getKey()))) {
-          throw ModelFileException.of(
+          throw ModelFileException.formatted(
               "%s: the frozen tensor %s differs from that in %s (expected the same, or its"
                   + " module in modules_to_save)%s",
               path, e.getValue(), base.path(), remedy);

@@ -70,7 +70,7 @@ public final class SafetensorsFile implements AutoCloseable {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       long size = channel.size();
       if (size < SafetensorsHeader.LENGTH_BYTES + 2) {
-        throw ModelFileException.of(
+        throw ModelFileException.formatted(
             "%s, offset %s: unexpected end of file (expected a header of at least 10 bytes)",
             path, size);
       }
@@ -145,7 +145,7 @@ public final class SafetensorsFile implements AutoCloseable {
 
   void check(StoredTensor tensor, TensorSpec spec) throws ModelFileException {
     if (!tensor.shape().equals(shapeOf(spec)) || !tensor.dtype().isFloating()) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s, tensor %s, offset %s: %s of shape %s (expected F32, F16, BF16 or F64 of shape %s)",
           path, tensor.name(), tensor.offset(), tensor.dtype(), tensor.shape(), spec.shape());
     }

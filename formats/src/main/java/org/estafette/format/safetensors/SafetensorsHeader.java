@@ -73,7 +73,7 @@ public final class SafetensorsHeader {
   /** Checks the header's length against the file's length and the maximum; returns it. */
   static int checkLength(String file, long headerBytes, long fileBytes) throws ModelFileException {
     if (headerBytes < 2 || headerBytes > MAX_BYTES || headerBytes > fileBytes - LENGTH_BYTES) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s, offset 0: header length=%s (expected 2 to %s: the file has %s bytes)",
           file,
           Long.toUnsignedString(headerBytes),
@@ -110,7 +110,7 @@ public final class SafetensorsHeader {
     for (StoredTensor t : tensors) {
       if (t.offset() != end) {
         String why = t.offset() < end ? "it overlaps the previous tensor" : "there is a hole";
-        throw ModelFileException.of(
+        throw ModelFileException.formatted(
             "%s: begins at offset %s (expected %s: %s)",
             where(file, t.name()), t.offset(), end, why);
       }
@@ -118,7 +118,7 @@ public final class SafetensorsHeader {
       byName.put(t.name(), t);
     }
     if (end != fileBytes) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s, offset %s: the file has %s bytes (expected to end with its last tensor at %s)",
           file, end, fileBytes, end);
     }
@@ -180,7 +180,7 @@ public final class SafetensorsHeader {
     long begin = offsets.get(0);
     long end = offsets.get(1);
     if (begin > end || end > fileBytes - start) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s: data_offsets=%s (expected begin <= end <= %s, the bytes of data in the file)",
           where, offsets, fileBytes - start);
     }
@@ -193,7 +193,7 @@ public final class SafetensorsHeader {
       throw new ModelFileException(where + ": shape=" + shape + " overflows 64 bits", e);
     }
     if (bytes != end - begin) {
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s, offset %s: %s bytes (expected %s for %s of shape %s)",
           where, start + begin, end - begin, bytes, dtype, shape);
     }

@@ -206,7 +206,7 @@ public final class SafetensorsWriter {
       short bits = dtype == Dtype.BF16 ? Dtype.bfloat16(value) : Float.floatToFloat16(value);
       float stored = dtype == Dtype.BF16 ? Dtype.ofBfloat16(bits) : Float.float16ToFloat(bits);
       if (Float.isInfinite(stored) && !Float.isInfinite(value)) {
-        throw ModelFileException.of(
+        throw ModelFileException.formatted(
             "the tensor %s holds %s, which %s",
             name,
             value,

@@ -94,7 +94,7 @@ public final class WeightFiles implements AutoCloseable {
         new ObjectMapper().readTree(index.toFile()).path("weight_map").properties()) {
       String name = entry.getValue().asText();
       if (!isFileName(name)) {
-        throw ModelFileException.of(
+        throw ModelFileException.formatted(
             "%s: tensor %s is in %s (expected a file in the same folder)",
             index, entry.getKey(), name);
       }
@@ -123,7 +123,7 @@ public final class WeightFiles implements AutoCloseable {
       String advice =
           "; a pickle can execute arbitrary code when loaded, so save the adapter again with a"
               + " recent peft";
-      return ModelFileException.of(
+      return ModelFileException.formatted(
           "%s has no %s (expected it beside adapter_config.json)%s",
           folder, ADAPTERS, pickles.isEmpty() ? "" : advice);
     }
@@ -132,7 +132,7 @@ public final class WeightFiles implements AutoCloseable {
           folder + " has no weights (expected " + MODEL + " or " + INDEX + ")");
     }
 
-    return ModelFileException.of(
+    return ModelFileException.formatted(
         "%s has its weights in %s: a pickle, which can execute arbitrary code when loaded"
             + " (expected %s). If you trust it, convert it with Python's transformers:\n"
             + "  python3 -c 'import sys, transformers as t; d = sys.argv[1];"
@@ -208,7 +208,7 @@ public final class WeightFiles implements AutoCloseable {
     SafetensorsFile file = byTensor.get(tensor);
     if (file == null) {
       String nearest = NameSuggestion.nearest(tensor, List.copyOf(names()));
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "%s: no tensor %s (expected it among its %d tensors, such as %s)",
           folder, tensor, byTensor.size(), nearest);
     }

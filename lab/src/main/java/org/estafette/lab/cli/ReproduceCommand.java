@@ -102,10 +102,8 @@ public final class ReproduceCommand implements Callable<Integer>, CommandProvide
     } else if (experiment instanceof RewardSpeedup) {
       experiment = machines.withRewards(data, folder);
     } else if (!machines.typed().isEmpty()) {
-      throw new ConfigException(
-          Texts.format(
-              "reproduce %s%s (expected these only for machines and rewards)",
-              name, machines.typed()));
+      throw ConfigException.formatted(
+          "reproduce %s%s (expected these only for machines and rewards)", name, machines.typed());
     }
     if (experiment instanceof LongExperiment lengthy) {
       experiment = lengthy.keepingRunsIn(folder.resolve("runs"));

@@ -23,7 +23,6 @@ import org.estafette.lab.experiment.RelayQuadratics;
 import org.estafette.lab.experiment.RelaySpeeds;
 import org.estafette.lab.experiment.model.ModelClaims;
 import org.estafette.lab.experiment.optimizer.OptimizerClaims;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -137,9 +136,8 @@ public final class Experiments {
             .filter(e -> e.experiment().name().equals(name))
             .findFirst()
             .orElseThrow(() ->
-                new ConfigException(
-                    Texts.format(
-                        "reproduce %s: no such experiment (expected one of %s)", name, names())));
+                ConfigException.formatted(
+                    "reproduce %s: no such experiment (expected one of %s)", name, names()));
     if (data == null) {
       return entry.experiment();
     }

@@ -56,10 +56,9 @@ record TimeToScore(boolean reached, double seconds, double answers) {
       run.start();
       Point before = measure.get();
       if (before.score() >= target) {
-        throw new ConfigException(
-            Texts.format(
-                "--target %s (expected more than the untrained model's score of %s)",
-                target, before.score()));
+        throw ConfigException.formatted(
+            "--target %s (expected more than the untrained model's score of %s)",
+            target, before.score());
       }
       while (true) {
         double next = before.answers() + ANSWERS_APART;

@@ -46,11 +46,10 @@ public final class ProcessSoak {
     public Plan {
       command = List.copyOf(command);
       if (!(minutes > 0 && minutes <= 10_000) || !(meanBetween > 0)) {
-        throw new ConfigException(
-            Texts.format(
-                "minutes=%s, mean seconds between faults=%s (expected 0 < minutes <= 10000, seconds"
-                    + " > 0)",
-                minutes, meanBetween));
+        throw ConfigException.formatted(
+            "minutes=%s, mean seconds between faults=%s (expected 0 < minutes <= 10000, seconds"
+                + " > 0)",
+            minutes, meanBetween);
       }
     }
   }

@@ -27,7 +27,6 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Pages;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.key.MethodChoice;
 import org.estafette.training.config.key.MethodKind;
@@ -101,11 +100,10 @@ public final class ConfiguredLoss {
     Path files = HubModel.folder(adapter);
     boolean exists = ModelFolder.hasAdapters(files);
     if (!exists || !FileDigests.ofModel(files).equals(FileDigests.parse(digest))) {
-      throw new ModelFileException(
-          Texts.format(
-              "%s has %s adapter (expected the files of loss.adapter-digest); say where they are"
-                  + " with --set model.adapter=DIR",
-              adapter, exists ? "another" : "no"));
+      throw ModelFileException.formatted(
+          "%s has %s adapter (expected the files of loss.adapter-digest); say where they are"
+              + " with --set model.adapter=DIR",
+          adapter, exists ? "another" : "no");
     }
   }
 

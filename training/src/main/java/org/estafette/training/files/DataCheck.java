@@ -12,7 +12,6 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.StreamedText;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.notice.Topic;
 import org.estafette.training.checkpoint.StoredCheckpoint;
 import org.estafette.training.config.RunConfig;
@@ -81,13 +80,12 @@ public final class DataCheck {
       boolean byEpochs = !config.epochs().off();
       if (!isOnlyOutput(change, reading)) {
         if (recorded != null && change.hasSameFiles(recorded, now) && readsAlike(before, config)) {
-          throw new ConfigException(
-              Texts.format(
-                  "the run in %s would now get other tokens from %s (expected the same, as neither"
-                      + " files nor settings have changed); if the text is not UTF-8, set"
-                      + " data.encoding to what the run began with, and otherwise start a new run"
-                      + " from the checkpoint with --model",
-                  folder.path(), DataChange.reread(recorded, now)));
+          throw ConfigException.formatted(
+              "the run in %s would now get other tokens from %s (expected the same, as neither"
+                  + " files nor settings have changed); if the text is not UTF-8, set"
+                  + " data.encoding to what the run began with, and otherwise start a new run"
+                  + " from the checkpoint with --model",
+              folder.path(), DataChange.reread(recorded, now));
         }
         if (occasion != Occasion.RESUME) {
           throw refusal(change, occasion, folder, config, parts.dataset());
@@ -193,11 +191,10 @@ public final class DataCheck {
   private static ConfigException refusal(
       DataChange change, Occasion occasion, RunFolder folder, RunConfig config, Dataset dataset) {
     if (occasion == Occasion.TRIAL) {
-      return new ConfigException(
-          Texts.format(
-              "the trial in %s had other data: %s (expected no change, so that the trials compare);"
-                  + " put the data back as it was, or begin a new sweep",
-              folder.path(), change.what()));
+      return ConfigException.formatted(
+          "the trial in %s had other data: %s (expected no change, so that the trials compare);"
+              + " put the data back as it was, or begin a new sweep",
+          folder.path(), change.what());
     }
     String otherwise =
         occasion == Occasion.FINISHED || isFixed(change, config, dataset)

@@ -27,7 +27,6 @@ import org.estafette.format.hub.Hub;
 import org.estafette.format.model.KnownDigests;
 import org.estafette.notice.Label;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.platform.Flock;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
@@ -90,11 +89,10 @@ final class Download {
       Retries.checkInterrupt();
       throw cache.unusable(Objects.requireNonNull(e.getCause()));
     } catch (FileNotFoundException e) {
-      throw new ConfigException(
-          Texts.format(
-              "cannot fetch the run's %s: %s; restore it there, or give a copy of it as it was with"
-                  + " %s",
-              part.label, VisibleText.messageOf(e), part.option));
+      throw ConfigException.formatted(
+          "cannot fetch the run's %s: %s; restore it there, or give a copy of it as it was with"
+              + " %s",
+          part.label, VisibleText.messageOf(e), part.option);
     }
   }
 
@@ -223,11 +221,10 @@ final class Download {
             () -> notices.accept(again));
     if (!isRight(
         index, PartialFile.fetch(transfer, entry.partial(index), target(index), retries))) {
-      throw new ConfigException(
-          Texts.format(
-              "%s of the run's %s arrived twice with another content (expected SHA-256 %s); check"
-                  + " that file on the coordinator, or give a copy with %s",
-              name, part.label, file.sha256(), part.option));
+      throw ConfigException.formatted(
+          "%s of the run's %s arrived twice with another content (expected SHA-256 %s); check"
+              + " that file on the coordinator, or give a copy with %s",
+          name, part.label, file.sha256(), part.option);
     }
   }
 }

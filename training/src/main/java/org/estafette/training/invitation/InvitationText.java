@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.jspecify.annotations.Nullable;
 
@@ -82,11 +81,10 @@ final class InvitationText {
     }
     int length = HEAD + digits.length();
     if (length > MAX_LENGTH) {
-      throw new ConfigException(
-          Texts.format(
-              "an invitation with these addresses has %s characters (expected at most %s); name"
-                  + " fewer or shorter ones",
-              length, MAX_LENGTH));
+      throw ConfigException.formatted(
+          "an invitation with these addresses has %s characters (expected at most %s); name"
+              + " fewer or shorter ones",
+          length, MAX_LENGTH);
     }
     return PREFIX
         + DIGITS.charAt(length / DIGITS.length())
@@ -121,11 +119,10 @@ final class InvitationText {
     // Phones begin a message with a capital.
     if (!text.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {
       throw text.matches("est[2-9].*")
-          ? new ConfigException(
-              Texts.format(
-                  "the invitation begins with %s (expected %s); if a newer release of Estafette"
-                      + " made it, install that release here",
-                  text.substring(0, PREFIX.length()), PREFIX))
+          ? ConfigException.formatted(
+              "the invitation begins with %s (expected %s); if a newer release of Estafette"
+                  + " made it, install that release here",
+              text.substring(0, PREFIX.length()), PREFIX)
           : damaged("lacks its beginning (expected " + PREFIX + "…)");
     }
     if (text.contains("…") || text.contains("...")) {

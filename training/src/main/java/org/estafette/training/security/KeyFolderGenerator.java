@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.estafette.notice.Texts;
 import org.estafette.platform.Platform;
 import org.estafette.training.config.setting.ConfigException;
 
@@ -182,10 +181,9 @@ public final class KeyFolderGenerator {
         return new CertificateAuthority(c, key);
       }
     }
-    throw new ConfigException(
-        Texts.format(
-            "%s is not the key of %s (expected a matching key and certificate)",
-            file, from.resolve(KeyFiles.CA_CERTIFICATE)));
+    throw ConfigException.formatted(
+        "%s is not the key of %s (expected a matching key and certificate)",
+        file, from.resolve(KeyFiles.CA_CERTIFICATE));
   }
 
   private static Map<String, String> node(

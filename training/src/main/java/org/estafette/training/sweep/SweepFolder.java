@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.format.data.folder.FolderScanner;
-import org.estafette.notice.Texts;
 import org.estafette.platform.Flock;
 import org.estafette.platform.Folders;
 import org.estafette.platform.Platform;
@@ -136,10 +135,9 @@ public final class SweepFolder implements AutoCloseable {
         List.of(FolderScanner.RUN_MARK).containsAll(names)
             || (names.contains(LOCK) && BEFORE_PLAN.containsAll(names));
     if (Files.isRegularFile(path) || !ours) {
-      throw new ConfigException(
-          Texts.format(
-              "--out %s (expected a new or an empty folder%s",
-              path, exists(path) ? "; to continue the sweep in it, add --resume)" : ")"));
+      throw ConfigException.formatted(
+          "--out %s (expected a new or an empty folder%s",
+          path, exists(path) ? "; to continue the sweep in it, add --resume)" : ")");
     }
   }
 

@@ -75,11 +75,10 @@ public final class PathEvaluation implements Evaluation.Provider {
               + ", whose paths each have their own (expected a run without --paths)");
     }
     if (config.model().lora().isEmpty() && asked.baseFormat().isPresent()) {
-      throw new ConfigException(
-          Texts.format(
-              "--base-format %s for %s, whose paths are measured in float32 (expected adapters, or"
-                  + " a path that `checkpoint export --path P` has written)",
-              asked.baseFormat().get(), checkpoint.folder()));
+      throw ConfigException.formatted(
+          "--base-format %s for %s, whose paths are measured in float32 (expected adapters, or"
+              + " a path that `checkpoint export --path P` has written)",
+          asked.baseFormat().get(), checkpoint.folder());
     }
   }
 

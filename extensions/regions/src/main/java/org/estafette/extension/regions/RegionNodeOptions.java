@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.cli.options.OptionProvider;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.config.setting.Settings;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +58,10 @@ public final class RegionNodeOptions implements OptionProvider.OfNode {
   @Override
   public Settings settings() {
     if (member != null && server != null && !member.equals(server)) {
-      throw new ConfigException(
-          Texts.format(
-              "--region %s with --region-server %s (expected only one of them: a node is in one"
-                  + " region)",
-              member, server));
+      throw ConfigException.formatted(
+          "--region %s with --region-server %s (expected only one of them: a node is in one"
+              + " region)",
+          member, server);
     }
     String name = server != null ? server : member;
     String option = server != null ? "--region-server" : "--region";

@@ -21,7 +21,6 @@ import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.region.RegionWorker;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.Exchange;
@@ -77,11 +76,10 @@ public final class RegionRuns
     }
     List<String> names = RegionsSection.of(before.get()).names();
     if (names.size() != RegionsSection.of(now).names().size()) {
-      throw new ConfigException(
-          Texts.format(
-              "--resume with regions.names = %s (expected %s, as the run began: the saved momentum"
-                  + " depends on them); start a new run from its model with --init",
-              RegionsSection.of(now).names(), names));
+      throw ConfigException.formatted(
+          "--resume with regions.names = %s (expected %s, as the run began: the saved momentum"
+              + " depends on them); start a new run from its model with --init",
+          RegionsSection.of(now).names(), names);
     }
   }
 
@@ -89,11 +87,10 @@ public final class RegionRuns
   public void checkLocal(RunConfig config) {
     List<String> local = RegionPlacement.local(config);
     if (config.workers().count() < local.size()) {
-      throw new ConfigException(
-          Texts.format(
-              "estafette.workers.count = %s for the regions %s on this machine (expected at least"
-                  + " one worker for each)",
-              config.workers().count(), local));
+      throw ConfigException.formatted(
+          "estafette.workers.count = %s for the regions %s on this machine (expected at least"
+              + " one worker for each)",
+          config.workers().count(), local);
     }
   }
 

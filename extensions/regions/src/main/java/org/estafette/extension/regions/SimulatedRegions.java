@@ -7,7 +7,6 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.region.RegionWorker;
 import org.estafette.memory.Float32Vector;
-import org.estafette.notice.Texts;
 import org.estafette.simulation.Link;
 import org.estafette.simulation.Links;
 import org.estafette.simulation.SimulatedWorkerParts;
@@ -43,10 +42,9 @@ final class SimulatedRegions implements SimulatedGroups {
               + " instead)");
     }
     if (count > workers) {
-      throw new ConfigException(
-          Texts.format(
-              "estafette.workers.count = %s with %s (expected at least one worker for each region)",
-              workers, regions.setting()));
+      throw ConfigException.formatted(
+          "estafette.workers.count = %s with %s (expected at least one worker for each region)",
+          workers, regions.setting());
     }
     this.length = setup.model().trained().length();
     SimulationSection simulation = setup.config().simulation();

@@ -268,7 +268,7 @@ public final class HubData {
     String repository = name.hub().repository();
     String script = repository.substring(repository.indexOf('/') + 1) + ".py";
     return files.names(List.of("")).contains(script)
-        ? ModelFileException.of(
+        ? ModelFileException.formatted(
             "it has only the script %s, which is never run (expected files %s); look for a copy"
                 + " in Parquet, or save its records with Python",
             script, FORMATS)
@@ -362,7 +362,7 @@ public final class HubData {
    * @param example the words of a name that would do
    */
   private IOException choose(String seen, Collection<String> choices, List<String> example) {
-    return ModelFileException.of(
+    return ModelFileException.formatted(
         "%s (expected one of %s); name it as in %s",
         seen, listed(choices), new DataSetName(name.hub(), example));
   }

@@ -58,7 +58,7 @@ final class SliceFolder {
     }
     if (before <= start) {
       String size = Phrases.count(slice.needsCount() ? count : before, "record");
-      throw ModelFileException.of(
+      throw ModelFileException.formatted(
           "the slice of %s is empty (expected a start before its end%s)",
           slice.split(), slice.needsCount() || start < end ? ", within the split's " + size : "");
     }

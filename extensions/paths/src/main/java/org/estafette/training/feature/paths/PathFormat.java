@@ -58,12 +58,11 @@ public final class PathFormat implements CompositeFormat {
   @Override
   public ConfigException notOneModel(StoredCheckpoint checkpoint) throws IOException {
     int paths = ModuleFiles.of(checkpoint).shape().paths();
-    return new ConfigException(
-        Texts.format(
-            "%s has %s paths, and other programs and runs take a single model; write one with:"
-                + " estafette checkpoint export %s TARGET --path P (P from 0 to %s; `generate`"
-                + " shows the path of a prompt)",
-            checkpoint.folder(), paths, checkpoint.folder(), paths - 1));
+    return ConfigException.formatted(
+        "%s has %s paths, and other programs and runs take a single model; write one with:"
+            + " estafette checkpoint export %s TARGET --path P (P from 0 to %s; `generate`"
+            + " shows the path of a prompt)",
+        checkpoint.folder(), paths, checkpoint.folder(), paths - 1);
   }
 
   @Override

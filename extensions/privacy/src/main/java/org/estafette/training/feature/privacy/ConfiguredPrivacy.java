@@ -17,7 +17,6 @@ import org.estafette.algorithm.server.partial.PersonalWorker;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.Protection;
@@ -101,11 +100,10 @@ public final class ConfiguredPrivacy implements Protection {
     List<String> names = PrivacySection.of(config).personal();
     for (String name : names) {
       if (layout.tensors().stream().noneMatch(t -> t.name().startsWith(name))) {
-        throw new ConfigException(
-            Texts.format(
-                "estafette.privacy.personal has %s, but no tensor name starts with it (expected"
-                    + " some of %s)",
-                name, layout.tensors().stream().map(TensorSpec::name).toList()));
+        throw ConfigException.formatted(
+            "estafette.privacy.personal has %s, but no tensor name starts with it (expected"
+                + " some of %s)",
+            name, layout.tensors().stream().map(TensorSpec::name).toList());
       }
     }
     List<TensorSpec> own =

@@ -20,7 +20,6 @@ import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.algorithm.server.region.RegionServer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Precision;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.exchange.Exchange;
@@ -44,11 +43,10 @@ public final class ConfiguredRegions {
     this.dataset = setup.feed().dataset();
     this.regions = RegionsSection.of(config);
     if (dataset.shards() < regions.count()) {
-      throw new ConfigException(
-          Texts.format(
-              "estafette.shards.count = %s with %s regions (expected at least one shard per"
-                  + " region)",
-              dataset.shards(), regions.count()));
+      throw ConfigException.formatted(
+          "estafette.shards.count = %s with %s regions (expected at least one shard per"
+              + " region)",
+          dataset.shards(), regions.count());
     }
   }
 

@@ -15,7 +15,6 @@ import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
 import org.estafette.notice.Notice;
-import org.estafette.notice.Texts;
 import org.estafette.training.config.RunConfig;
 import org.estafette.training.config.setting.ConfigException;
 import org.estafette.training.model.ConfiguredModel;
@@ -61,11 +60,10 @@ final class DividedModel {
     DividedModel model = new DividedModel(config, sizes, device);
     Layout trained = model.adapters == null ? model.architecture : model.adapters.adapters();
     if (trained.parameters() != facts.parameters()) {
-      throw new ConfigException(
-          Texts.format(
-              "this node's model has %,d parameters to train (expected the run's %,d); leave out"
-                  + " this node's own settings of the model",
-              trained.parameters(), facts.parameters()));
+      throw ConfigException.formatted(
+          "this node's model has %,d parameters to train (expected the run's %,d); leave out"
+              + " this node's own settings of the model",
+          trained.parameters(), facts.parameters());
     }
     return model;
   }

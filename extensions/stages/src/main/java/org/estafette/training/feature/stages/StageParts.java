@@ -166,14 +166,13 @@ public final class StageParts implements AutoCloseable {
         bytesForStage(
             room, device, ChainSettings.streams(config, ownDriver), tableBytes(facts, model));
     if (memory < facts.layer()) {
-      throw new ConfigException(
-          Texts.format(
-              "a stage with one layer needs %s of memory (expected at most the %s that are left"
-                  + " beside the JVM, of %s); the run needs a machine with more memory%s",
-              MemoryNeed.gigabytes(facts.layer()),
-              MemoryNeed.gigabytes(Math.max(0, memory)),
-              room.describe(),
-              device.name().equals("cpu") ? "" : ", or --device cpu"));
+      throw ConfigException.formatted(
+          "a stage with one layer needs %s of memory (expected at most the %s that are left"
+              + " beside the JVM, of %s); the run needs a machine with more memory%s",
+          MemoryNeed.gigabytes(facts.layer()),
+          MemoryNeed.gigabytes(Math.max(0, memory)),
+          room.describe(),
+          device.name().equals("cpu") ? "" : ", or --device cpu");
     }
     ComputeThreads.setDefault(threads);
     UnusedGpus.ofBuiltIn(devices).forEach(notices);
