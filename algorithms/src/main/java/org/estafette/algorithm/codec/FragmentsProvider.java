@@ -118,7 +118,7 @@ public final class FragmentsProvider implements PackedProvider {
 
     @Override
     public void round(long number, double seconds) {
-      turn = (int) Math.floorMod(number, count);
+      turn = Math.floorMod(number, count);
     }
 
     private MemorySegment header() {

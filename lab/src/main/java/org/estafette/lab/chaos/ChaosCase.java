@@ -159,7 +159,7 @@ record ChaosCase(
             seed,
             defaults,
             provider.feedback() != FeedbackUse.OWN)
-        .flushing((int) Math.floorMod(seed, 7)); // 0 for never
+        .flushing(Math.floorMod(seed, 7)); // 0 for never
   }
 
   private Optional<PushEncoder> answers(Encoding encoding) {

@@ -40,7 +40,7 @@ record PeerChaosCase(
 
   static PeerChaosCase of(long seed) {
     long key = CounterRandom.key(seed, 0x9EE5);
-    PeerScenario kind = PeerScenario.ALL.get((int) Math.floorMod(seed, PeerScenario.ALL.size()));
+    PeerScenario kind = PeerScenario.ALL.get(Math.floorMod(seed, PeerScenario.ALL.size()));
     int n = 2 + (int) CounterRandom.below(key, 0, 6);
     PeerPlan rounds =
         PeerPlan.of(1, 2, ROUNDS)

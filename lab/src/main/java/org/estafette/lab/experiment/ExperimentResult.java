@@ -40,7 +40,6 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
       this(text, measured, holds, true);
     }
 
-    /** As {@link #of}, for a goal of our own. */
     /** A claim that is a goal of our own. */
     public static Claim goal(String text, String measured, boolean met) {
       return new Claim(text, measured, met, false);

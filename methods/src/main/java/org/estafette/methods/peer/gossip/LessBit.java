@@ -134,7 +134,7 @@ public final class LessBit implements PeerMethod {
 
   /** The first parameter that a worker sends in this exchange; every m-th after it follows. */
   private int turn() {
-    return (int) Math.floorMod(around.self().slot() + exchanges, parts);
+    return Math.floorMod(around.self().slot() + exchanges, parts);
   }
 
   @Override
