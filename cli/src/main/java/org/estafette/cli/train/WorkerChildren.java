@@ -196,7 +196,16 @@ final class WorkerChildren implements AutoCloseable {
     supervisor.stopRestarting();
   }
 
-  List<String> command(int index) {
+  /** How every child finds its way into the cluster. */
+  List<String> joinOptions() {
+    Duration timeout =
+        Collections.max(List.of(config.network().cluster().timeout(), LEAST_JOIN_TIMEOUT));
+    List<String> options = ChildJvm.clusterOptions(config);
+    options.addAll(List.of("--set", "cluster.timeout=" + timeout.toSeconds() + "s"));
+    return options;
+  }
+
+  private List<String> command(int index) {
     List<String> command = ChildJvm.command(logs.resolve(key(index) + ".log"), List.of());
     command.addAll(List.of("node", "--join", join, "--key", key(index)));
     command.addAll(List.of("--index", Integer.toString(index)));
@@ -204,10 +213,7 @@ final class WorkerChildren implements AutoCloseable {
     BiConsumer<String, Object> set =
         (key, value) -> command.addAll(List.of("--set", key + "=" + value));
     set.accept("history.folder", logs.resolveSibling("history").toAbsolutePath());
-    command.addAll(ChildJvm.clusterOptions(config));
-    Duration timeout =
-        Collections.max(List.of(config.network().cluster().timeout(), LEAST_JOIN_TIMEOUT));
-    set.accept("cluster.timeout", timeout.toSeconds() + "s");
+    command.addAll(joinOptions());
     if (index >= firstServer) {
       command.addAll(servers().get(index - firstServer).options());
       // It may have to wait for a large checkpoint, and ends with this process in any case.

@@ -19,7 +19,7 @@ final class WorkerChildrenTest {
     RunConfig config = ConfigReader.read(null, Map.of("cluster.timeout", given));
     try (var children =
         new WorkerChildren("127.0.0.1:1", config, logs, List.of(), _ -> {}, (_, _) -> {})) {
-      assertThat(children.command(0)).containsSequence("--set", "cluster.timeout=" + passed);
+      assertThat(children.joinOptions()).containsSequence("--set", "cluster.timeout=" + passed);
     }
   }
 }
