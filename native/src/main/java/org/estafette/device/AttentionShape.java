@@ -1,6 +1,6 @@
 package org.estafette.device;
 
-import org.estafette.notice.Require;
+import java.util.Locale;
 
 /**
  * Dimensions of a causal attention.
@@ -20,19 +20,23 @@ public record AttentionShape(
    *     {@code heads}
    */
   public AttentionShape {
-    Require.argument(
-        sequences >= 1 && tokens >= 1 && heads >= 1 && headWidth >= 1,
-        "sequences=%d, tokens=%d, heads=%d, headWidth=%d (expected all >= 1)",
-        sequences,
-        tokens,
-        heads,
-        headWidth);
-    Require.argument(
-        keyHeads >= 1 && heads % keyHeads == 0,
-        "keyHeads=%s (expected a divisor of heads=%s)",
-        keyHeads,
-        heads);
-    Require.argument(window >= 1, "window=%s (expected >= 1)", window);
+    if (sequences < 1 || tokens < 1 || heads < 1 || headWidth < 1) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "sequences=%d, tokens=%d, heads=%d, headWidth=%d (expected all >= 1)",
+              sequences,
+              tokens,
+              heads,
+              headWidth));
+    }
+    if (keyHeads < 1 || heads % keyHeads != 0) {
+      throw new IllegalArgumentException(
+          "keyHeads=" + keyHeads + " (expected a divisor of heads=" + heads + ")");
+    }
+    if (window < 1) {
+      throw new IllegalArgumentException("window=" + window + " (expected >= 1)");
+    }
   }
 
   /** Number of rows: sequences × tokens. */

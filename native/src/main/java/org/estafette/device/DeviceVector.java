@@ -1,9 +1,8 @@
 package org.estafette.device;
 
+import java.util.Locale;
 import org.apiguardian.api.API;
 import org.estafette.memory.TensorSpec;
-import org.estafette.notice.Require;
-import org.estafette.notice.Texts;
 
 /**
  * A range of 4-byte elements in a device's memory: float32, or int for tokens and classes.
@@ -18,7 +17,9 @@ public record DeviceVector(long address, long length) {
    * @throws IllegalArgumentException if the length is negative
    */
   public DeviceVector {
-    Require.argument(length >= 0, "length=%s (expected >= 0)", length);
+    if (length < 0) {
+      throw new IllegalArgumentException("length=" + length + " (expected >= 0)");
+    }
   }
 
   /**
@@ -29,9 +30,12 @@ public record DeviceVector(long address, long length) {
   public DeviceVector slice(long offset, long length) {
     if (offset < 0 || length < 0 || offset + length > this.length) {
       throw new IllegalArgumentException(
-          Texts.format(
+          String.format(
+              Locale.ROOT,
               "slice: offset=%d, length=%d (expected to lie within length=%d)",
-              offset, length, this.length));
+              offset,
+              length,
+              this.length));
     }
     return new DeviceVector(address + Float.BYTES * offset, length);
   }

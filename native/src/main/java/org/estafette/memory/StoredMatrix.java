@@ -2,9 +2,9 @@ package org.estafette.memory;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
+import java.util.Locale;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.kernel.WeightKernels;
-import org.estafette.notice.Require;
 
 /**
  * A matrix that is only read, in the format in which it is stored. It is row-major and dense.
@@ -17,14 +17,17 @@ public record StoredMatrix(MemorySegment bytes, int rows, int columns, WeightFor
    */
   public StoredMatrix {
     long expected = rows * format.bytes(columns);
-    Require.argument(
-        bytes.isNative() && bytes.byteSize() == expected,
-        "%s for %d × %d weights in %s (expected %d bytes off the heap)",
-        bytes,
-        rows,
-        columns,
-        format,
-        expected);
+    if (!bytes.isNative() || bytes.byteSize() != expected) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "%s for %d × %d weights in %s (expected %d bytes off the heap)",
+              bytes,
+              rows,
+              columns,
+              format,
+              expected));
+    }
   }
 
   /** The columns of a tensor as a matrix: its last dimension. */

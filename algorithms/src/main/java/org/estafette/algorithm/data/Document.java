@@ -7,7 +7,7 @@ import org.estafette.algorithm.random.CounterRandom;
  *
  * @param source where it belongs: a JDK module, a folder. Non-iid partitions group by source
  * @param name its name within the source, such as a path
- * @param bytes the text; not copied, not changed
+ * @param bytes the text; not changed, and not copied, which would double the memory
  * @param key decides on which side of the validation split the document lies, and in which shard.
  *     Must be the same on every node, or one node trains on another's validation data
  */

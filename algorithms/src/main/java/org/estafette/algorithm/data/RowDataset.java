@@ -9,7 +9,7 @@ import org.estafette.notice.Texts;
  * positions s·B … s·B + B − 1 of the endless sequence of epochs. Validation has a fixed random
  * order.
  *
- * <p>Filling a batch allocates nothing.
+ * <p>Filling a batch allocates nothing. Only Estafette's own data sets extend this class.
  */
 @API(status = API.Status.STABLE)
 public class RowDataset implements CountedValidation, IndexedDataset {

@@ -6,7 +6,7 @@ import org.estafette.notice.Texts;
 
 /**
  * Rows of features, each with a class and a source for non-iid partitions. The arrays are neither
- * copied nor modified.
+ * modified nor copied, which would double the memory.
  *
  * @param width features of a row, D
  * @param features rows×D numbers, row-major

@@ -168,7 +168,8 @@ public final class LocalSgdWorker implements ServerWorker {
       return;
     }
     if (!waiting || (h.generation() == generation && model.answers() != sequence)) {
-      model.discard(); // A second answer, or one to an earlier message, is normal.
+      // Repeated and late answers are normal, and the answer to the latest message may still come.
+      model.discard();
       return;
     }
     Assignment begun = h.generation() == generation ? overlappedRound : null;

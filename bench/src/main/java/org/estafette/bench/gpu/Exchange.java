@@ -36,10 +36,15 @@ final class Exchange implements AutoCloseable {
 
   /** Starts a server with these parameters, and a channel to it. */
   Exchange(Float32Vector parameters) {
-    server = new Node(null, parameters.length());
-    worker = new Node(server, parameters.length());
     LinearOuter outer =
         new LinearOuter(new Rules.Nesterov(0.7, 0.9), parameters.length(), Precision.FLOAT32);
+    server = new Node(null, parameters.length());
+    try {
+      worker = new Node(server, parameters.length());
+    } catch (RuntimeException e) {
+      server.close();
+      throw e;
+    }
     serving = Thread.ofPlatform().daemon().name("server").start(() -> serve(parameters, outer));
   }
 

@@ -36,6 +36,7 @@ public final class ChangeableKeys {
     if (KEYS.contains(path)) {
       return path;
     }
+    // The pattern comes first, because hasPathOrNull throws for text that is not a path.
     boolean known =
         path.matches("[\\w-]+(\\.[\\w-]+)*")
             && ConfigReader.reference().hasPathOrNull("estafette." + path);

@@ -64,7 +64,7 @@ public final class WorkerStates {
     departed.add(worker);
   }
 
-  /** A worker that is about to leave may join again without that counting as a restart. */
+  /** A worker that is about to leave loses no steps by it, and its return is no restart. */
   public void expectBack(PeerId worker) {
     excused.add(worker);
   }

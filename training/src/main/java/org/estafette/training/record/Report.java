@@ -379,12 +379,14 @@ public final class Report {
 
   /** One row; none for a successful checkpoint. */
   private static Stream<List<String>> event(Metric metric) {
-    String time = NumberFormats.duration(metric.seconds());
     return switch (metric) {
       case Metric.WorkerEvent e ->
-          Stream.of(List.of(time, e.worker(), e.kind().json(), e.reason()));
+          Stream.of(
+              List.of(
+                  NumberFormats.duration(e.seconds()), e.worker(), e.kind().json(), e.reason()));
       case Metric.RunEvent e when e.kind() != Metric.RunKind.CHECKPOINT ->
-          Stream.of(List.of(time, "the run", e.kind().json(), e.text()));
+          Stream.of(
+              List.of(NumberFormats.duration(e.seconds()), "the run", e.kind().json(), e.text()));
       default -> Stream.empty();
     };
   }

@@ -247,6 +247,7 @@ final class DirectRoute implements Route {
   @Override
   public List<Answer> due(List<Answer> answers, boolean endsRound, double now, Effects effects) {
     if (endsRound) {
+      // Once in each round, the plan compares the direct route with that through the server.
       rounds.review(() -> server.exchangeTimes().ofWorkers(), now);
     }
     regroup(now, effects);

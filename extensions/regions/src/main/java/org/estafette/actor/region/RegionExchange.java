@@ -113,7 +113,7 @@ final class RegionExchange implements AutoCloseable {
   void on(WorkerMessage message) {
     switch (message) {
       case WorkerMessage.LiveWorkers m -> onMembers(m.live());
-      case WorkerMessage.NeighbourPull m when isMember(m.header()) ->
+      case WorkerMessage.NeighbourPull m when m.slot() >= 0 && isMember(m.header()) ->
           tell(new Event.Received(new Pull(m.header(), m.secondsPerStep(), m.round() != 0), now()));
       case WorkerMessage.Ping m -> {
         Traffic.Count count = Objects.requireNonNull(traffic.get());

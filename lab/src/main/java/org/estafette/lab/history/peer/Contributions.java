@@ -42,7 +42,7 @@ final class Contributions {
   }
 
   FlatVector vector(Name name) {
-    return Objects.requireNonNull(vectors.get(name));
+    return Objects.requireNonNull(vectors.get(name), () -> name + " is unknown");
   }
 
   void put(MessageId messageId, Collection<Name> names) {
