@@ -1023,7 +1023,7 @@
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <!-- Off: what hot loops, idle strategies and numbers do on purpose (yield, ordinals as indices, arrays in
                        records that are never compared, long to double, fences outside of finally). Immutable is off
-                       because no type here has its annotation, and searching for one took a third of the linter's time. -->
+                       because no type here has its annotation, and searching for one takes a third of the linter's time. -->
                   <arg>-Xplugin:ErrorProne ${lint.warnings} -XepIgnoreUnknownCheckNames -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -XepOpt:NullAway:AnnotatedPackages=org.estafette -Xep:NullAway:ERROR -Xep:Immutable:OFF -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:EnumOrdinal:OFF -Xep:FloatingPointLiteralPrecision:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:LongDoubleConversion:OFF -Xep:UnnecessaryLambda:OFF -Xep:ReachabilityFenceUsage:OFF</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>

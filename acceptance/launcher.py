@@ -52,7 +52,7 @@ class Command(Output):
             self.process = subprocess.Popen(
                 arguments, cwd=folder, stdin=subprocess.DEVNULL, stdout=out, stderr=err,
                 # Linux divides the cores among sessions, so in a session of its own a run of five
-                # JVMs would get no more time than a single thread of another test.
+                # JVMs would get no more time than any other command.
                 process_group=0,
                 # A shell's background job ignores Ctrl+C, and its children would inherit that.
                 preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),

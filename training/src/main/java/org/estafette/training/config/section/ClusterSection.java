@@ -56,7 +56,8 @@ public record ClusterSection(
           "cluster.timeout",
           "60s",
           Range.above(0),
-          "Timeout for joining, except with `node --stay`; at least 10m with `--processes`.");
+          "Timeout for joining, except with `node --stay`; at least 10m for the workers of"
+              + " `--processes`.");
   private static final Option<Duration> LEAVE_WITHIN =
       Option.duration(
           "cluster.leave-within",
